@@ -141,7 +141,8 @@ def outlasts_the_usual_limits(node, step):
 def test_by_default_a_slow_stop_script_finishes(node, line, of_group):
     install_script(node, held=["STOP"])
     node.namespace.write("/run/lab/any", "#!/bin/sh\nexec /run/lab/gated $3\n", mode=0o755)
-    group = config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2"), line) + config.instance(name="VI_2", vrid=52)
+    group = config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2"), line)
+    group += config.instance("advert_int 0.1", config.block("virtual_ipaddress", "10.9.0.101/24"), name="VI_2", vrid=52)
     blocks = (group, config.pair_instance(config.V3, 1, 150)) if of_group else (config.pair_instance(config.V3, 1, 150, line),)
     node.start(config.whole(*blocks, globals_=ROOT))
     node.wait_holds(ADDRESS)
