@@ -162,10 +162,10 @@ TEST_CASE("a line ends at a NUL byte, a long one does not end early") {
 }
 
 TEST_CASE("a source location is tracked through expansions and includes") {
-  const auto loaded = parse::files({{"main.conf", "$X=track_it 5\n\ninclude a.conf"}, {"a.conf", "\n  $X"}});
+  const auto loaded = parse::files({{"main.conf", "$X=vrrp_zzz 5\n\ninclude a.conf"}, {"a.conf", "\n  $X"}});
   CHECK(parse::rendered(loaded) ==
-        "main.conf:1:4: error: unknown keyword `track_it` here [unknown-keyword]\n"
-        "    $X=track_it *\n"
+        "main.conf:1:4: error: unknown keyword `vrrp_zzz` here [unknown-keyword]\n"
+        "    $X=vrrp_zzz *\n"
         "       ^~~~~~~~\n"
         "  expanded from $X at a.conf:2:3\n"
         "  included from main.conf:3:1\n"
