@@ -1,5 +1,6 @@
 #include "event/notify_scripts.hpp"
 
+#include <algorithm>
 #include <boost/asio/io_context.hpp>
 
 #include "catch.hpp"
@@ -281,7 +282,8 @@ TEST_CASE("the exit waits longer for a script of the stop, unless the program st
     while (fixture.runner.running() > 0) fixture.runner.end();
   }
   while (!is_settled) REQUIRE(fixture.io.run_one_for(10s) == 1);
-  CHECK(fixture.book.count("at the stop, and is ended") == (row.is_awaited ? 0 : 1));
+  const auto reports_end = [](const std::string &line) { return line.ends_with("at the stop, and is ended"); };
+  CHECK(std::ranges::count_if(fixture.book.lines, reports_end) == (row.is_awaited ? 0 : 1));
 }
 
 TEST_CASE("without a wait the exit still gives a script its least time") {
