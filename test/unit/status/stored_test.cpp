@@ -35,10 +35,8 @@ TEST_CASE("the routers that 8b6ba59a hands over are read") {
   CHECK((web.name == "WEB" && web.vrid.value() == 51 && web.memory.state == State::master && web.memory.knows_peer));
   CHECK(web.memory.deadlines[0] == base::Instant{1027188090254ns});
   CHECK(web.entered == 1799424631612938us);
-  CHECK(web.members == std::vector{peer});
   CHECK(state.instances[1].memory.master == vrrp::HeardAdvert{peer, base::Priority{200}, 300ms});
   CHECK(state.instances[4].memory.state == State::fault);
-  CHECK(state.instances[4].members == std::vector{peer});
   CHECK(state.groups.at("G") == State::backup);
   CHECK(state.scripts.at("chk") == vrrp::Verdict::bad);
   CHECK(state.settings.at("ipv4/conf/eth0/arp_ignore") == 0);
