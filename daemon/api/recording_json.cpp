@@ -72,8 +72,9 @@ class Writer {
     const auto *reason = std::ranges::find(reasons, why, &Reason::why);
     (*this)(key, reason == reasons.end() ? reasons.front().name : reason->name);
   }
-  void if_positive(std::string_view key, base::Duration value) const {
-    if (value.count() > 0) (*this)(key, value);
+  template <class T>
+  void if_positive(std::string_view key, T value) const {
+    if (value > T{}) (*this)(key, value);
   }
   void config(std::string_view key, const RouterConfig &value) const;
 
@@ -101,7 +102,7 @@ class Reader {
     const auto *reason = std::ranges::find(reasons, get_string(in_, key), &Reason::name);
     if (reason != reasons.end()) why = reason->why;
   }
-  void if_positive(std::string_view key, base::Duration &value) { (*this)(key, value); }
+  void if_positive(std::string_view key, auto &value) { (*this)(key, value); }
   void config(std::string_view key, RouterConfig &value);
   bool good() const { return good_; }
 
@@ -191,10 +192,10 @@ void describe_router(Fields &fields, T &router) {
   fields("scripts_wanted_at", router.scripts_wanted_at);
   fields("full_deadline", router.full_deadline);
   fields("defers_preemption", router.defers_preemption);
-  fields("preempts_fallen_master", router.preempts_fallen_master);
-  fields("waits_longer", router.waits_longer);
-  fields("is_first_wait", router.is_first_wait);
-  fields("master_peak", router.master_peak);
+  fields.if_positive("preempts_fallen_master", router.preempts_fallen_master);
+  fields.if_positive("waits_longer", router.waits_longer);
+  fields.if_positive("is_first_wait", router.is_first_wait);
+  fields.if_positive("master_peak", router.master_peak);
 }
 
 /// Rejects settings that a router cannot run with; for example, it divides by its advert interval.
@@ -225,8 +226,8 @@ void describe_input(auto &fields, input::Reconfigure &input) { fields.config("co
 
 void describe_input(auto &fields, input::DeferPreemption &input) {
   fields("yes", input.defers);
-  fields("unless_master_falls", input.unless_master_falls);
-  fields("waits_longer", input.waits_longer);
+  fields.if_positive("unless_master_falls", input.unless_master_falls);
+  fields.if_positive("waits_longer", input.waits_longer);
 }
 
 void describe_input(auto &fields, input::Start &input) {

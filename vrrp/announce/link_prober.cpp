@@ -130,9 +130,10 @@ void LinkProber::probe(const std::string &interface, const base::IpAddress &targ
   const auto source = near != nullptr ? near->address : dependencies_.own.source(link->index, target.family());
   // An ARP request may come from 0.0.0.0 (RFC 5227), but a solicitation from :: would be taken for an address conflict.
   if (!source && target.family() == base::Family::ipv6) return;
-  // Without the membership the probes of a peer are not heard, and the wait goes on. The next probe tries again.
-  if (target.family() == base::Family::ipv6 && discovery_)
+  if (target.family() == base::Family::ipv6 && discovery_) {
+    // Without the membership the probes of a peer are not heard, and the wait goes on. The next probe tries again.
     std::ignore = discovery_->join(link->index, solicited_node(target));
+  }
   probes_.push_back({.address = source.value_or(base::IpAddress::any(target.family())),
                      .link = link->index,
                      .hardware_type = link->hardware_type,

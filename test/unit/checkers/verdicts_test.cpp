@@ -59,6 +59,11 @@ TEST_CASE("a script's exit status decides the result") {
     Outcome outcome;
   };
   const auto weighed = [](Contribution by) { return Outcome{Outcome::Kind::good, "", by}; };
+  const auto unrunnable = [](const std::string &why) {
+    auto outcome = untried("the script cannot be run: " + why);
+    outcome.is_unrunnable = true;
+    return outcome;
+  };
   const std::array rows{
       Row{{RunKind::exited, 0}, false, good()},
       Row{{RunKind::exited, 1}, false, bad("exited with status 1", FailureKind::exit_status, 1)},
@@ -69,9 +74,8 @@ TEST_CASE("a script's exit status decides the result") {
       Row{{RunKind::exited, 255}, true, weighed({253, true})},
       Row{{RunKind::signalled, 9}, true, bad("due to signal 9", FailureKind::signal, 9)},
       Row{{RunKind::timed_out, 0}, false, bad("timed out", FailureKind::timeout)},
-      Row{{RunKind::not_started, EACCES},
-          false,
-          {Outcome::Kind::good, "the script cannot be run: Permission denied", {}}},
+      Row{{RunKind::not_started, EACCES}, true, unrunnable("Permission denied")},
+      Row{{RunKind::excused, 0}, false, unrunnable("it fails, and has never worked")},
       Row{{RunKind::not_started, ENOMEM}, false, postponed("could not be started: Cannot allocate memory")},
   };
   for (const auto &row : rows) {

@@ -132,8 +132,10 @@ TEST_CASE("members resign together at stop") {
   AT_GROUP_SITE;
   bool stopped = false;
   fixture.engine->stop(vrrp::StopPolicy::off, [&] { stopped = true; });
-  while (fixture.runner.running() > 0) fixture.runner.end();
-  CHECK(sempervivum::test::run_until(fixture.io, [&] { return stopped; }));
+  CHECK(sempervivum::test::run_until(fixture.io, [&] {
+    while (fixture.runner.running() > 0) fixture.runner.end();
+    return stopped;
+  }));
   CHECK(fixture.both(false));
 }
 

@@ -337,7 +337,8 @@ TEST_CASE("the script survey reports every script, and missing script security o
                               "Disabling track script gone since not found/accessible",
                               "SECURITY VIOLATION - scripts are being executed but script_security not enabled."});
   CHECK(survey.resolved.find(*instance.notify.notify, {}));
-  CHECK_FALSE(survey.resolved.find(*missing.script, {}));
+  CHECK(survey.resolved.find(*missing.script, {}).value().clearance == base::Clearance::at_each_start);
+  CHECK(ResolvedCommands::deserialise(survey.resolved.serialise()) == survey.resolved);
   config.global.enable_script_security = true;
   ScriptSecurity strict{test.system, config.global};
   CHECK(resolve_commands(config, strict).lines.size() == 2);
