@@ -60,6 +60,11 @@ void OwnTables::set_daemon(const std::string &runtime_file) {
   target_.stamp.daemon = daemon_hash(base::format("{} {} {}", directory.st_dev, directory.st_ino, runtime_file));
 }
 
+void OwnTables::adopt_stamped(const std::string &configured) {
+  adopt(configured);
+  needs_own_stamp_ = true;
+}
+
 base::SystemResult<void> OwnTables::open() {
   if (socket_.is_open()) return {};
   auto opened = callbacks_.in_namespace([this] { return socket_.open(); });
@@ -96,6 +101,7 @@ base::SystemResult<OwnTables::Owner> OwnTables::owner_of(const FilterContents &c
   const auto sets = contents.sets | std::views::keys;
   const bool has_other_parts = contents.parts > contents.chains.size() + contents.sets.size();
   const auto stamp = first_stamp(contents);
+  if (needs_own_stamp_ && (!stamp || stamp->daemon != target_.stamp.daemon)) return Owner::other_daemon;
   if (!stamp) {
     const bool has_layout = std::ranges::contains(contents.chains, std::string_view{layout_.chains.front()}) &&
                             std::ranges::any_of(sets, layout_.is_own_set);
@@ -185,6 +191,7 @@ base::SystemResult<void> OwnTables::commit_replacement(const std::optional<std::
   for (const auto &table : *tables)
     if (table.owner == Owner::us_and_host) remove_unused_parts(table);
   configured_names_.clear();
+  needs_own_stamp_ = false;
   if (!has_tables) return {};
   if (before) generation_ = *before + 1;
   start_watch(*configured, target);

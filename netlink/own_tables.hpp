@@ -69,6 +69,8 @@ class OwnTables {
   void set_daemon(const std::string &runtime_file);
   /// Makes the next replace() also remove the tables that an earlier process has left for this configured name.
   void adopt(const std::string &configured) { configured_names_.insert(configured); }
+  /// Like adopt(), but only for tables with this daemon's stamp. A table without one may be in use by a keepalived.
+  void adopt_stamped(const std::string &configured);
   /// Removes our tables and adds those that `write` describes, in one transaction. Then it watches them. Without
   /// a name it only removes.
   base::SystemResult<void> replace(const std::optional<std::string> &configured);
@@ -117,6 +119,8 @@ class OwnTables {
   FilterTarget target_;
   /// The configured names for which tables may exist, also because the reply to a transaction was lost.
   std::set<std::string> configured_names_;
+  /// Until a replace() has succeeded, it removes only the tables that have this daemon's stamp.
+  bool needs_own_stamp_ = false;
   /// The last replace() has succeeded, and has made a table.
   bool is_installed_ = false;
   /// The latest generation of the ruleset in which the tables were intact.

@@ -50,8 +50,11 @@ void Firewall::set_wanted(FirewallPlan plan) {
   apply();
 }
 
-void Firewall::remove_stale(const std::string &table) {
-  tables_.adopt(table);
+void Firewall::remove_stale(const std::string &table, bool is_alone) {
+  if (is_alone)
+    tables_.adopt(table);
+  else
+    tables_.adopt_stamped(table);
   apply();
 }
 

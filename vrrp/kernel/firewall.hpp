@@ -32,8 +32,9 @@ class Firewall {
   /// Installs the plan's tables before it returns; an empty plan removes ours. A failure is logged.
   /// The same plan is installed again only if another program has changed the tables.
   void set_wanted(FirewallPlan plan);
-  /// Removes the tables of that name if they filter VIPs or VMACs, as those of a daemon that was killed do.
-  void remove_stale(const std::string &table);
+  /// Removes the tables of that name if they filter VIPs or VMACs, as those of a daemon that was killed do. Beside
+  /// another daemon it removes only those that an earlier process of this one has made.
+  void remove_stale(const std::string &table, bool is_alone);
   /// Must be called for every change, because the sets hold interface indexes. They are updated in the next turn.
   void on_netlink_change(const netlink::Change &change);
   /// Must be called before the kernel is asked to remove and add these resources.

@@ -76,7 +76,7 @@ base::SystemResult<void> HostSetup::remove_leftovers(Plan &plan) {
   if (auto loaded = settings_.load_originals(); !loaded) return loaded;
   is_alone_at_start_ = !*daemon_runs;
   stale_links_ = unwanted.links;
-  if (plan.firewall.empty() && !*daemon_runs) firewall_.remove_stale(plan.firewall.table);
+  if (plan.firewall.empty()) firewall_.remove_stale(plan.firewall.table, is_alone_at_start_);
   return {};
 }
 

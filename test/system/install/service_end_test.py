@@ -122,9 +122,10 @@ def test_a_record_of_another_user_is_ignored(node, service):
 def test_another_daemon_keeps_its_vip_and_does_not_prevent_the_removal(node, service):
     node.start(OTHER, options=(*OPTIONS, *OTHER_OPTIONS))
     node.lab.watch.poll(lambda: has(node, OTHER_VIP), 10, "the VIP of the other daemon")
-    service.start(config.pair(config.V3, 1, 150, "use_vmac", *ROUTING))
+    service.start(config.pair(config.V3, 1, 150, "use_vmac", "no_accept", *ROUTING))
     node.lab.watch.poll(lambda: "lookup 7" in node.run("ip", "rule"), 10, "the rule")
     kill_all(node, service)
+    assert VIP not in node.run("nft", "list", "ruleset")
     assert not has(node) and "vrrp.51" not in node.run("ip", "link") and "lookup 7" not in node.run("ip", "rule")
     assert has(node, OTHER_VIP) and node.run("cat", "/proc/sys/net/ipv4/conf/eth0/arp_ignore").strip() == "1"
 
