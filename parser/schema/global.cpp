@@ -235,6 +235,23 @@ constexpr Keyword force_buffer_row(std::string_view name, Binding fills) {
   return value(name, boolean(), fills, "Allows the buffer size to exceed the kernel's limit.", "false");
 }
 
+/// A password that stands among the recipients would be sent to the mail server, and appear in its answer and in
+/// reports.
+bool read_recipient(void *object, Arguments &arguments, ReadContext &reading) {
+  const auto *word = arguments.peek();
+  const bool names_password = word != nullptr && !word->text.contains('@') &&
+                              (word->text.ends_with("_pass") || word->text.ends_with("password"));
+  if (!names_password) return word_list<&G::notification_email>.read(object, arguments, reading);
+  const auto keyword = *arguments.take();
+  if (const auto *value = arguments.peek())
+    reading.report_finding(FindingId::superfluous_word, value->span,
+                           base::format("`{}` is no address, so this line is ignored", keyword.text),
+                           "move the line out of `notification_email`, or remove it");
+  while (!arguments.empty()) arguments.take();
+  return false;
+}
+constexpr Binding recipients{read_recipient, word_list<&G::notification_email>.write};
+
 constexpr Binding mask{&read_mask, &write_mask};
 
 constexpr Binding include_checks_of{&read_include_checks, member<&G::files, &Q::include_check>.write};
@@ -242,8 +259,7 @@ constexpr Binding include_checks_of{&read_include_checks, member<&G::files, &Q::
 constexpr auto global_rows = std::to_array<Keyword>({
     missing_not_fatal(value("router_id", word("NAME"), member<&G::router_id>, "Name of this node in emails and SNMP.",
                             "(host name)")),
-    non_empty(word_items("notification_email", "ADDRESS ...", word_list<&G::notification_email>,
-                         "Recipients of email alerts.")),
+    non_empty(word_items("notification_email", "ADDRESS ...", recipients, "Recipients of email alerts.")),
     missing_not_fatal(value("notification_email_from", word("ADDRESS"), member<&G::notification_email_from>,
                             "Sender address of email alerts.", "(the daemon's user at this host)")),
     options("smtp_server", parent_object, smtp_server_line, "SMTP server for email alerts."),

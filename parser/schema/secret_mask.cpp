@@ -130,7 +130,7 @@ std::vector<bool> lines_among_secrets(const Source &source) {
     if (!line.hidden && line.text == "}" && blocks.size() > 1) blocks.pop_back();
     const auto keyword = first_word(line.text);
     opens_secrets = is_block_of_secrets(keyword);
-    result.push_back(blocks.back() || opens_secrets || keyword.starts_with("auth"));
+    result.push_back(blocks.back() || opens_secrets || keyword.starts_with("auth") || keyword.ends_with("password"));
   }
   return result;
 }

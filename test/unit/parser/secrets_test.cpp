@@ -393,6 +393,15 @@ TEST_CASE("the dump shows no secret, whatever keyword holds it") {
   CHECK(text.find("7365") == std::string::npos);
 }
 
+TEST_CASE("a password among the recipients of mails is neither a recipient nor shown") {
+  for (const std::string line : {"auth_pass s@same918", "smtp_password 918273"}) {
+    const auto loaded = parse::text("global_defs {\nnotification_email {\nroot a@b.example\n" + line + "\n}\n}\n");
+    CHECK(loaded.config.global.notification_email == std::vector<std::string>{"root", "a@b.example"});
+    CHECK(all_findings(loaded).contains("is no address"));
+    CHECK_FALSE(all_findings(loaded).contains("918"));
+  }
+}
+
 TEST_CASE("equal secrets are masked equally, and other values are unchanged") {
   const auto text = all_output(everything);
   INFO(text);
