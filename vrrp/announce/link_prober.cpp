@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -15,6 +16,9 @@
 
 namespace sempervivum::vrrp {
 namespace {
+
+/// The first VIP is often a link-local address.
+constexpr std::size_t max_heard_vips = 4;
 
 constexpr std::array<sock_filter, 1> every_arp_packet{{BPF_STMT(BPF_RET | BPF_K, PacketSocket::whole_packet)}};
 
@@ -88,7 +92,17 @@ std::vector<base::IpAddress> LinkProber::targets(const InstancePlan &plan) {
       if (const auto *own = own_address_near(*link, peer.address); own != nullptr && own->address != peer.address)
         found.push_back(peer.address);
   if (!found.empty() && !listen(plan.family)) found.clear();
+  if (!found.empty())
+    for (const auto &vip : plan.addresses | std::views::take(max_heard_vips))
+      hear_solicitations(*link, vip.address.address);
   return found;
+}
+
+/// Unlike an ARP request, a solicitation reaches only the members of its target's group.
+void LinkProber::hear_solicitations(const netlink::Link &link, const base::IpAddress &target) {
+  if (target.family() != base::Family::ipv6 || !discovery_) return;
+  // Without the membership the wait ends by another packet, or at its limit.
+  std::ignore = discovery_->join(link.index, solicited_node(target));
 }
 
 /// Returns an address of the host in the network of `neighbour`, or null.
@@ -130,10 +144,7 @@ void LinkProber::probe(const std::string &interface, const base::IpAddress &targ
   const auto source = near != nullptr ? near->address : dependencies_.own.source(link->index, target.family());
   // An ARP request may come from 0.0.0.0 (RFC 5227), but a solicitation from :: would be taken for an address conflict.
   if (!source && target.family() == base::Family::ipv6) return;
-  if (target.family() == base::Family::ipv6 && discovery_) {
-    // Without the membership the probes of a peer are not heard, and the wait goes on. The next probe tries again.
-    std::ignore = discovery_->join(link->index, solicited_node(target));
-  }
+  hear_solicitations(*link, target);
   probes_.push_back({.address = source.value_or(base::IpAddress::any(target.family())),
                      .link = link->index,
                      .hardware_type = link->hardware_type,
@@ -166,7 +177,7 @@ void LinkProber::on_neighbour_discovery(base::InterfaceIndex index, std::span<co
   const auto own = link->address.bytes();
   constexpr auto sender_at = sizeof(nd_neighbor_solicit) + sizeof(nd_opt_hdr);
   if (packet.size() >= sender_at + own.size() && !std::ranges::equal(packet.subspan(sender_at, own.size()), own))
-    waiter_.on_solicitation(link->name, target, base::Clock::now());
+    waiter_.on_solicitation(link->name, base::Clock::now());
 }
 
 }  // namespace sempervivum::vrrp

@@ -50,6 +50,7 @@ class LinkProber {
   std::vector<base::IpAddress> targets(const InstancePlan &plan);
   const netlink::Address *own_address_near(const netlink::Link &link, const base::IpAddress &neighbour) const;
   [[nodiscard]] bool listen(base::Family family);
+  void hear_solicitations(const netlink::Link &link, const base::IpAddress &target);
   void give_up(const base::SystemError &error);
   void probe(const std::string &interface, const base::IpAddress &target);
   void on_arp(base::InterfaceIndex index, std::span<const std::byte> packet);

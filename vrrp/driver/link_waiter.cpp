@@ -48,8 +48,8 @@ void LinkWaiter::forget(const InstanceDriver &instance) {
   std::erase_if(link->second.waits, [&](const Wait &wait) { return wait.instance == &instance; });
 }
 
-// An IPv6 packet proves that the link passes packets only if it concerns a neighbour that we have probed. Any other one
-// may come from the blocked port of a Linux bridge itself.
+// An advertisement proves that the link passes packets only if it comes from a neighbour that we have probed. Any other
+// one may come from the blocked port of a Linux bridge itself.
 void LinkWaiter::on_neighbour(const std::string &interface, const base::IpAddress &neighbour, base::Instant now) {
   for (const auto family : probed_families) {
     const auto found = links_.find({interface, family});
@@ -66,10 +66,9 @@ void LinkWaiter::on_neighbour(const std::string &interface, const base::IpAddres
   }
 }
 
-void LinkWaiter::on_solicitation(const std::string &interface, const base::IpAddress &target, base::Instant now) {
+void LinkWaiter::on_solicitation(const std::string &interface, base::Instant now) {
   const auto found = links_.find({interface, base::Family::ipv6});
-  if (found != links_.end() && std::ranges::contains(found->second.targets, target))
-    on_traffic(found->first, found->second, now);
+  if (found != links_.end()) on_traffic(found->first, found->second, now);
 }
 
 void LinkWaiter::on_traffic(const Key &key, Link &link, base::Instant now) const {
@@ -119,6 +118,8 @@ void LinkWaiter::find_targets(Link &link) const {
 }
 
 void LinkWaiter::update(Link &link, base::Instant now) const {
+  const auto has_heard_advert = [](const Wait &wait) { return wait.instance->link_proven_at() >= wait.began; };
+  if (std::ranges::any_of(link.waits, has_heard_advert)) link.passes = true;
   std::vector<Wait> remaining;
   for (auto &wait : link.waits)
     if (update(wait, link, now)) remaining.push_back(wait);
@@ -130,7 +131,7 @@ bool LinkWaiter::update(Wait &wait, const Link &link, base::Instant now) const {
   auto &instance = *wait.instance;
   const auto &plan = instance.plan();
   const auto interface = plan.base_interface.view();
-  const bool passes = link.passes || instance.link_proven_at() >= wait.began;
+  const bool passes = link.passes;
   const bool timed_out = now - wait.began >= max_wait;
   const bool is_over = instance.link_proven_at() >= wait.began || timed_out || !plan.awaits_link() ||
                        !instance.router().started() || instance.router().state() == State::master;

@@ -4,10 +4,11 @@
 /// probed when an instance starts and whenever its carrier returns. The wait ends when the instance receives an advert
 /// or becomes master, and after 60 s at the latest. An instance without a neighbour to probe does not wait.
 ///
-/// A link passes packets from the first answer of a probed neighbour, or from the first request of another host unless
-/// that may be a guest of this one. It stops passing when the neighbours have answered and are then silent for a
-/// second; with IPv6, which allows one probe a second, for a second and a half. A neighbour may limit its answers, so a
-/// further silence counts only if two probes in a row have been answered since the last one.
+/// A link passes packets from an advert for any instance that waits there, from the first answer of a probed neighbour,
+/// or from the first request of another host unless that may be a guest of this one. It stops passing when the
+/// neighbours have answered and are then silent for a second; with IPv6, which allows one probe a second, for a second
+/// and a half. A neighbour may limit its answers, so a further silence counts only if two probes in a row have been
+/// answered since the last one.
 ///
 /// Pure: the time is an argument, and a callback sends the probes.
 #pragma once
@@ -48,8 +49,8 @@ class LinkWaiter {
   void forget(const InstanceDriver &instance);
   /// Takes the sender of an ARP packet of another host, or the target of a neighbour advertisement.
   void on_neighbour(const std::string &interface, const base::IpAddress &neighbour, base::Instant now);
-  /// Takes the target of a neighbour solicitation of another host, which may be a peer that waits too.
-  void on_solicitation(const std::string &interface, const base::IpAddress &target, base::Instant now);
+  /// Another host has solicited a neighbour: a client looks for a VIP, or a peer that waits too for the gateway.
+  void on_solicitation(const std::string &interface, base::Instant now);
 
   /// Returns when expire() is due, or nothing if no instance waits. Only begin() and expire() bring it forward.
   std::optional<base::Instant> deadline() const;

@@ -25,6 +25,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -163,6 +164,8 @@ class Engine final : private Instance::Listener {
   void report_bfd(const std::string &session, base::BfdEvent event);
 
  private:
+  using Interfaces = std::set<base::InterfaceName>;
+
   using Instances = std::vector<std::unique_ptr<Instance>>;
   struct Parts {
     netlink::Monitor monitor;
@@ -184,7 +187,8 @@ class Engine final : private Instance::Listener {
   void stop_removed(const Instances &before, const PlanDiff &difference, base::Instant now);
   std::vector<Instance *> reconfigure_kept(Instances &before, Plan &plan, const PlanDiff &difference,
                                            base::Instant now);
-  void start_added(Plan &plan, const PlanDiff &difference, base::Instant now);
+  Interfaces working_interfaces() const;
+  void start_added(Plan &plan, const PlanDiff &difference, const Interfaces &working, base::Instant now);
   event::NotifyFailures::Callbacks notify_callbacks();
   bool has_notify_script(const std::string &subject, const base::Command &command) const;
   void repeat_states(const PlanDiff &difference);
@@ -205,7 +209,7 @@ class Engine final : private Instance::Listener {
   void start_instances(Plan plan);
   void start_cold(const Plan &plan, base::Instant now);
   void store_plan(Plan plan);
-  void prepare_starts(const std::vector<GroupPlan> &groups, base::Instant now);
+  void prepare_starts(const std::vector<GroupPlan> &groups, const Interfaces &working, base::Instant now);
   void resume_instances(const HandoverState &handover_state, base::Instant now);
   void check_host_setup();
   std::vector<InstanceDriver *> drivers() const;

@@ -109,7 +109,7 @@ void Engine::start_instances(Plan plan) {
   const auto state = is_handover ? options_.inherit() : std::nullopt;
   if (is_handover) host_setup_.inherit_settings(state ? state->settings : WantedSettings{});
   if (state) resume_instances(*state, now);
-  prepare_starts(plan.groups, now);
+  prepare_starts(plan.groups, {}, now);
   commands_.restore_holds(base::Clock::now());
   groups_.arrange(std::move(plan.groups), instances_, now);
   for (const auto &instance : instances_) {
@@ -124,8 +124,9 @@ void Engine::start_instances(Plan plan) {
   store_plan(std::move(plan));
 }
 
-/// Gives each instance that has no state yet its first health, and lets it wait for its link.
-void Engine::prepare_starts(const std::vector<GroupPlan> &groups, base::Instant now) {
+/// Gives each instance that has no state yet its first health, and lets it wait for its link unless that is
+/// known to be `working`.
+void Engine::prepare_starts(const std::vector<GroupPlan> &groups, const Interfaces &working, base::Instant now) {
   std::vector<bool> is_running;
   for (const auto &instance : instances_) is_running.push_back(takes_part(instance->router().state()));
   is_running = with_group_members(std::move(is_running), groups);
@@ -133,7 +134,7 @@ void Engine::prepare_starts(const std::vector<GroupPlan> &groups, base::Instant 
     auto &instance = *instances_[at];
     if (instance.router().started()) continue;
     instance.set_initial_health(health(instance, is_running[at]), now);
-    prober_.begin(instance, std::max(now, startup_delay_ends_));
+    if (!working.contains(instance.plan().base_interface)) prober_.begin(instance, std::max(now, startup_delay_ends_));
   }
 }
 
@@ -188,6 +189,7 @@ void Engine::change_instances(Plan plan) {
   const bool trackers_changed = watch_trackers(plan.trackers);
   const bool scripts_changed = plan.scripts != plan_.scripts;
   const auto difference = diff(running_identities(), identities_of(plan.instances));
+  const auto working = working_interfaces();
   auto before = std::exchange(instances_, {});
   stop_removed(before, difference, now);
   commands_.rename(difference.renamed);
@@ -197,7 +199,7 @@ void Engine::change_instances(Plan plan) {
   sockets_.clear_open_errors();
   scripts_.watch(plan.scripts, now);
   const auto changed = reconfigure_kept(before, plan, difference, now);
-  start_added(plan, difference, now);
+  start_added(plan, difference, working, now);
 
   // A failing tracker may move to another member of a sync group, so faults end last.
   for (auto *instance : changed)
@@ -215,6 +217,15 @@ void Engine::change_instances(Plan plan) {
   notify_scripts_.on_reload();
   if (plan.repeats_states_at_reload) repeat_states(difference);
   store_plan(std::move(plan));
+}
+
+/// Returns the interfaces on which an instance is master or follows one.
+Engine::Interfaces Engine::working_interfaces() const {
+  Interfaces working;
+  for (const auto &instance : instances_)
+    if (instance->router().state() == State::master || instance->router().master())
+      working.insert(instance->plan().base_interface);
+  return working;
 }
 
 std::vector<InstanceIdentity> Engine::running_identities() const {
@@ -249,13 +260,13 @@ std::vector<Instance *> Engine::reconfigure_kept(Instances &before, Plan &plan, 
 }
 
 /// A sync group starts its own members.
-void Engine::start_added(Plan &plan, const PlanDiff &difference, base::Instant now) {
+void Engine::start_added(Plan &plan, const PlanDiff &difference, const Interfaces &working, base::Instant now) {
   for (const auto at : difference.added) {
     instances_[at] = make_instance(std::move(plan.instances[at]));
     apply_binding(*instances_[at]);
     commands_.restore_hold(*instances_[at]);
   }
-  prepare_starts(plan.groups, now);
+  prepare_starts(plan.groups, working, now);
   groups_.arrange(std::move(plan.groups), instances_, now);
   for (const auto at : difference.added)
     if (instances_[at]->group() == nullptr) instances_[at]->start(now);

@@ -112,3 +112,21 @@ def test_with_await_link_off_a_node_does_not_wait_for_its_gateway(node):
     node.run("ip", "route", "add", "default", "via", "10.9.0.99")
     node.start(text(IPV4, node, 200), options=(*OPTIONS, "--await-link=off"))
     node.wait_holds(IPV4.virtual_address)
+
+
+def test_an_instance_that_a_reload_adds_on_a_working_link_does_not_wait(node):
+    node.run("ip", "route", "add", "default", "via", "10.9.0.99")
+    running = config.pair(IPV4, node.number, 200)
+    node.start(running)
+    node.wait_holds(IPV4.virtual_address)
+    node.reload(running + config.instance("state BACKUP", "nopreempt", "advert_int 0.1",
+                                          config.block("virtual_ipaddress", "10.9.0.101/24"), name="VI_2", vrid=52))
+    node.wait_holds("10.9.0.101")
+
+
+def test_a_solicitation_of_the_vip_ends_await_link_if_the_gateway_is_dead(lab, node):
+    client = lab.node("client")
+    node.run("ip", "-6", "route", "add", "default", "via", IPV6.address(99), "dev", "eth0")
+    node.start(text(IPV6, node, 200)).wait_logged("does not answer: waiting")
+    client.run("ping", "-c1", "-W1", "-I", "eth0", IPV6.virtual_address, check=False)
+    node.wait_holds(IPV6.virtual_address)
