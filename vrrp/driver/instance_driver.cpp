@@ -18,12 +18,6 @@ using base::Instant;
 /// address of a cloud.
 constexpr base::Duration notify_head_start = std::chrono::milliseconds{250};
 
-input::DeferPreemption deferral_of(const Health &health) {
-  if (!health.doubt) return {};
-  const auto reason = health.doubt->reason;
-  return {.defers = true, .unless_master_falls = is_lasting(reason), .waits_longer = reason == DoubtReason::excused};
-}
-
 RouterConfig router_config(const InstancePlan &plan) {
   auto config = plan.router;
   config.unicast_peers = static_cast<std::uint8_t>(std::min<std::size_t>(plan.peers.size(), 255));
@@ -88,17 +82,29 @@ std::optional<Instant> InstanceDriver::reset_time() const {
   return time;
 }
 
+/// The master may have fallen before this node could hear it. Only a lasting doubt needs the answer.
+bool InstanceDriver::has_failing_master() const {
+  return health_.doubt && is_lasting(health_.doubt->reason) && last_advert_ && seems_to_fail(*last_advert_);
+}
+
+input::DeferPreemption InstanceDriver::deferral() const {
+  if (!health_.doubt || has_failing_master()) return {};
+  const auto reason = health_.doubt->reason;
+  return {.defers = true, .unless_master_falls = is_lasting(reason), .waits_longer = reason == DoubtReason::excused};
+}
+
 MemberHealth InstanceDriver::member_health() const {
   return {.ready = health_.ready,
           .faulted = !health_.faults.empty(),
-          .deferral = deferral_of(health_),
+          .deferral = deferral(),
+          .has_failing_master = has_failing_master(),
           .follows_group = !health_.has_link || plan_.vip_use.without_vip.has_value()};
 }
 
 void InstanceDriver::set_initial_health(const Health &health, Instant now) {
   health_ = health;
   apply(input::SetPriority{health.priority}, now);
-  apply(deferral_of(health), now);
+  apply(deferral(), now);
 }
 
 void InstanceDriver::start(Instant now) {
@@ -116,7 +122,7 @@ void InstanceDriver::resume(const RouterState &memory, const Health &health, Ins
 
 void InstanceDriver::run_ungrouped(Instant now) {
   router_.apply(input::SetMayBecomeMaster{true});
-  apply(deferral_of(health_), now);
+  apply(deferral(), now);
   apply(fault_input(), now);
   if (health_.ready) apply(input::SetReady{}, now);
 }
@@ -143,6 +149,7 @@ void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Dur
   apply(input, now);
   last_advert_ = advert;
   last_advert_at_ = now;
+  if (differs && health_.doubt) apply(deferral(), now);
   if (advert.sender != router_.snapshot().own_address && reset_tracker_.on_master_advert(advert.sender, now))
     on_reset_changed();
   if (std::exchange(watches_advert_, false) || differs) on_advert_changed();
@@ -238,7 +245,7 @@ void InstanceDriver::set_health(const Health &evaluated, Instant now) {
   repeat_lost_resignation(now);
   apply(input::SetPriority{health.priority}, now);
   if (group_ != nullptr) return apply(fault_input(), now);
-  apply(deferral_of(health), now);
+  apply(deferral(), now);
   const bool has_become_ready = health.ready && !before.ready;
   const bool may_end_fault = has_become_ready && router_.state() == State::fault;
   if (before.faults.empty() != health.faults.empty() || may_end_fault) apply(fault_input(), now);

@@ -143,6 +143,8 @@ class InstanceDriver {
   friend GroupDriver;
 
   input::SetFault fault_input() const;
+  input::DeferPreemption deferral() const;
+  bool has_failing_master() const;
   void on_resignation(const HeardAdvert &advert, base::Instant now);
   bool may_be_prompt(const HeardAdvert &advert, base::Instant now);
   bool distrusts_checks(const HeardAdvert &advert);

@@ -24,6 +24,7 @@ constexpr std::string_view several_mark = "has heard several routers";
 constexpr std::string_view unsent_mark = "has yet to announce";
 constexpr std::string_view entered_mark = "entered its state";
 constexpr std::string_view members_mark = "has shared a VIP with";
+constexpr std::string_view peak_mark = "has heard its master with priority";
 constexpr std::string_view end_mark = "end";
 
 // No interval is longer, and no host is up for longer. The router's sums and products of such times cannot overflow.
@@ -154,12 +155,14 @@ UnsentAnnouncements read_unsent(Reader &in) {
 
 /// Reads a record that adds to an instance that was read earlier. Returns false for any other record.
 bool read_instance_addition(Reader &in, std::string_view mark, HandoverState &handover_state) {
-  constexpr std::array marks{peer_mark, listening_mark, several_mark, unsent_mark, entered_mark, members_mark};
+  constexpr std::array marks{peer_mark,    listening_mark, several_mark, unsent_mark,
+                             entered_mark, members_mark,   peak_mark};
   if (std::ranges::find(marks, mark) == marks.end()) return false;
   const auto name = in.text();
   const base::Vrid vrid{static_cast<std::uint8_t>(in.number(1, 255))};
   auto unsent = mark == unsent_mark ? read_unsent(in) : UnsentAnnouncements{};
   const std::chrono::microseconds entered{mark == entered_mark ? in.number() : 0};
+  const base::Priority peak{static_cast<std::uint8_t>(mark == peak_mark ? in.number(0, 255) : 0)};
   // Only release 1.3.0 writes this record, and other records follow it.
   if (mark == members_mark) read_addresses(in);
   const auto whose = std::ranges::find_if(handover_state.instances,
@@ -169,6 +172,7 @@ bool read_instance_addition(Reader &in, std::string_view mark, HandoverState &ha
   if (mark == several_mark) whose->memory.heard_several = true;
   if (mark == unsent_mark) whose->unsent = std::move(unsent);
   if (mark == entered_mark) whose->entered = entered;
+  if (mark == peak_mark) whose->memory.master_peak = peak;
   if (mark == listening_mark) whose->memory.phase = MasterPhase::listening;
   return in.good();
 }
@@ -239,6 +243,9 @@ std::string encode(const HandoverState &handover_state) {
   for (const auto &instance : handover_state.instances) write_instance_additions(out, instance);
   for (const auto &name : handover_state.scripts_on_probation) out.text(probation_mark).text(name);
   for (const auto &name : handover_state.scripts_inheriting) out.text(inheriting_mark).text(name);
+  for (const auto &one : handover_state.instances)
+    if (one.memory.master && one.memory.master_peak > one.memory.master->priority)
+      out.text(peak_mark).text(one.name).number(one.vrid.value()).number(one.memory.master_peak.value());
   return out.text(end_mark).take();
 }
 

@@ -366,7 +366,7 @@ void Router::resume(const RouterState &before, base::Instant now, Effects &effec
   vars_.state = before.state;
   vars_.master_interval = before.master_interval;
   vars_.master = before.master;
-  if (before.master) vars_.master_peak = before.master->priority;
+  if (before.master) vars_.master_peak = std::max(before.master_peak, before.master->priority);
   vars_.stall_deadline = before.stall_deadline;
   vars_.resigned = before.resigned;
   vars_.may_preempt = before.may_preempt;

@@ -309,7 +309,7 @@ input::DeferPreemption SyncGroup::deferral() const {
     all.defers |= own.defers;
     all.waits_longer |= own.waits_longer;
     is_strict |= own.defers && !own.unless_master_falls;
-    has_fallen_master |= member.router->has_fallen_master();
+    has_fallen_master |= member.router->has_fallen_master() || member.health.has_failing_master;
   }
   all.defers = all.defers && (is_strict || !has_fallen_master);
   all.unless_master_falls = all.defers && !is_strict;

@@ -48,6 +48,8 @@ struct MemberHealth {
   bool ready = true;
   bool faulted = false;
   input::DeferPreemption deferral{};
+  /// The priority of its master suggests a failed check.
+  bool has_failing_master = false;
   /// Its link is down, or it has no VIPs. A switchover does not depend on what it hears.
   bool follows_group = false;
 

@@ -82,8 +82,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
 
   ScriptTrouble trouble() const {
     if (!is_excused_) return lacks_result_ ? ScriptTrouble::cannot_run : ScriptTrouble::none;
-    const bool is_found = plan_.command.clearance == base::Clearance::granted || has_started_;
-    return is_found ? ScriptTrouble::never_worked : ScriptTrouble::never_found;
+    return has_started_ ? ScriptTrouble::never_worked : ScriptTrouble::never_found;
   }
 
   std::optional<base::Unsettled> unsettled() const {
@@ -142,6 +141,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     tracker_.set_limits(plan_.rise, plan_.fall);
     has_inherited_verdict_ = true;
     is_excused_ = before.is_excused_;
+    has_started_ = before.has_started_;
     has_answered_ = before.has_answered_;
     last_status_ = before.last_status_;
     last_change_ = before.last_change_;
@@ -238,8 +238,9 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (result.lacked_resources()) return postpone(result.code);
     const auto before = std::exchange(last_run_, result);
     if (result.is_unrunnable() && before != result)
-      monitor_.log_.warning("Track script {} checks nothing; 'keepalivedctl try {}' shows why", plan_.name,
-                            base::for_shell(plan_.name));
+      monitor_.log_.warning(
+          "Track script {} checks nothing, and is tried at each interval; 'keepalivedctl try {}' shows why", plan_.name,
+          base::for_shell(plan_.name));
     report(result);
   }
 
@@ -257,7 +258,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     const bool has_told_role = tells_role();
     const bool was_inherited = has_inherited_verdict_;
     judge_probation(run);
-    has_started_ = has_started_ || run.kind != RunKind::not_started;
+    const bool lacks_interpreter = probation_ && probation_->until == base::Probation::Until::started;
+    has_started_ = has_started_ || (run.kind != RunKind::not_started && !lacks_interpreter);
     has_answered_ = run.kind == RunKind::exited && shell_status_meaning(run).empty() && !probation_;
     retry_.reset();
     if (std::exchange(shortage_, 0) != 0) monitor_.log_.info("Track script {} runs again", plan_.name);

@@ -11,7 +11,7 @@ enum class ScriptTrouble : std::uint8_t {
   cannot_run,
   /// No run has given it a verdict.
   never_worked,
-  /// As never_worked, and there has never been a program that could be started.
+  /// As never_worked, and its program or its interpreter has never been there to be started.
   never_found,
 };
 

@@ -151,3 +151,11 @@ def test_a_missing_misc_check_takes_no_server_away_and_counts_when_it_arrives(la
     balancer.wait(BOTH)
     install(balancer.node)
     balancer.wait({})
+
+
+def test_a_node_without_its_check_preempts_a_master_that_had_failed_before_its_start(lab, binaries):
+    low, high = (with_ctl(lab, binaries, name) for name in ("low", "high"))
+    low.start(tracking("weight -60"))
+    wait_priority(low, 40)
+    high.start(tracking("weight -60", command=PROGRAM, priority=150))
+    high.wait_holds(ADDRESS)

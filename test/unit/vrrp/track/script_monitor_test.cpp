@@ -173,6 +173,7 @@ TEST_CASE("the first run with its interpreter counts for a script, even if it fa
   bench.watch({plan});
   CHECK(verdict_after_run(bench, {Kind::not_started, ENOENT}) == Verdict::good);
   CHECK(verdict_after_run(bench, {Kind::exited, 127}) == Verdict::good);
+  CHECK(bench.monitor.trouble("chk") == Trouble::never_found);
   CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::good);
   CHECK(bench.monitor.trouble("chk") == Trouble::never_worked);
   CHECK(verdict_after_run(bench, {Kind::exited, 127}) == Verdict::bad);
