@@ -22,13 +22,14 @@ MARGIN = 0.1
 
 @functools.cache
 def forecasts_by_event(daemon, name):
-    """Returns the forecast by event."""
+    """Returns the forecast by event. The real nodes have no gateway, and so never wait for their link."""
     setup = SETUPS[name]
     with tempfile.TemporaryDirectory() as directory:
         files = [pathlib.Path(directory) / f"{node}.conf" for node in setup.nodes]
         for number, file in enumerate(files, 1):
             file.write_text(setup.file(number))
-        forecast = json.loads(subprocess.run([ctl_beside(daemon), "simulate", "--json", *files], check=True, capture_output=True).stdout)
+        command = ctl_beside(daemon), "simulate", "--json", "--await-link=off", *files
+        forecast = json.loads(subprocess.run(command, check=True, capture_output=True).stdout)
     (cluster,) = forecast["clusters"]
     assert cluster["succession"] == list(setup.nodes)
     return {event["event"]: event for event in cluster["events"]}

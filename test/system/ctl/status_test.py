@@ -233,9 +233,9 @@ def test_a_reload_waits_for_its_result_and_prints_it(lab, node):
     node.namespace.write("/run/lab/keepalived.conf", config.pair(config.V3, 1, 210))
     assert ctl(node, "reload") == (0, "reloaded\n", "")
     lab.watch.until(lambda: page(node)["instances"][0]["priority"]["base"] == 210, 5, "the new priority is reported")
-    node.namespace.write("/run/lab/keepalived.conf", MASTER.replace("priority 200", "priority much"))
+    node.namespace.write("/run/lab/keepalived.conf", MASTER.replace("priority 200", "priority 999"))
     status, _, error = ctl(node, "reload")
-    assert status == 1 and "much" in error and "refused: the configuration that ran before still runs" in error
+    assert status == 1 and "999" in error and "refused: the configuration that ran before still runs" in error
     lab.watch.until(lambda: not page(node)["reload"]["ok"], 5, "the refusal is remembered")
     assert page(node)["health"] == "warning"
     assert page(node)["instances"][0]["priority"]["base"] == 210

@@ -18,10 +18,11 @@ def node(lab, binaries):
     return lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])})
 
 
-def start(node, body, *lines, others=()):
+def start(node, body, *lines, others=(), also_tracked=()):
     node.namespace.write(SCRIPT, "#!/bin/sh\n" + body, mode=0o755)
     script = config.block("vrrp_script chk", f"script {SCRIPT}", "interval 60", "user nobody", *lines)
-    node.start(config.whole(script, *others, config.pair_instance(config.V3, 1, 100, config.block("track_script", "chk"))))
+    tracked = config.block("track_script", "chk", *also_tracked)
+    node.start(config.whole(script, *others, config.pair_instance(config.V3, 1, 100, tracked)))
     node.daemon.wait_state("MASTER")
 
 
@@ -102,7 +103,8 @@ def test_try_says_why_a_script_does_not_run(node):
     start(node, "", others=(config.block("vrrp_script gone", "script /no/such/file"),
                             config.block("vrrp_script stranger", "script /bin/true", "user no-such-user"),
                             config.block("vrrp_script assigns", 'script "PASSWORD=sesame true"'),
-                            config.block("vrrp_script idle", "script /bin/true")))
+                            config.block("vrrp_script idle", "script /bin/true")),
+          also_tracked=("gone", "stranger", "assigns"))
     for name, expected, words in (("gone", 1, "/no/such/file"), ("stranger", 1, "user or group does not exist"),
                                   ("idle", 1, "no instance tracks it"), ("ckh", 2, "has chk, gone, stranger, assigns, idle")):
         status, _, error = ctl(node, "try", name)

@@ -22,9 +22,9 @@ def instance(priority, *lines):
                            config.block("virtual_ipaddress", "10.9.0.100/24"), *lines)
 
 
-def main_file(program="/usr/bin/test", *lines):
-    check = config.block("vrrp_script chk", f'script "{program} ! -e {TROUBLE}"', "interval 1", "timeout 10", "weight -5")
-    return config.whole(check, f"include {INCLUDED}\n", *lines, globals_=("script_user root", "enable_script_security"))
+def main_file():
+    check = config.block("vrrp_script chk", f'script "/usr/bin/test ! -e {TROUBLE}"', "interval 1", "timeout 10", "weight -5")
+    return config.whole(check, f"include {INCLUDED}\n", globals_=("script_user root", "enable_script_security"))
 
 
 def reload_with(node, text):
@@ -75,7 +75,7 @@ def hang(master, backup):
 # Each causes its problem on the backup, or returns the node that has it.
 FAULTS = {
     "check_fails": lambda master, backup: backup.namespace.write(TROUBLE, ""),
-    "check_dropped": lambda master, backup: backup.reload(main_file("/usr/bin/missing")) and None,
+    "check_dropped": lambda master, backup: reload_with(backup, instance(100) + config.block("vrrp_sync_group G", config.block("group", "VI_1"))),
     "file_changed": lambda master, backup: backup.namespace.write(INCLUDED, instance(90)),
     "reload_refused": lambda master, backup: reload_with(backup, "vrrp_instance VI_1 {\n"),
     "lines_skipped": lambda master, backup: reload_with(backup, instance(100, "no_such_keyword")),

@@ -51,13 +51,13 @@ RECIPIENTS = {"1.3.5.1.2.1": 'STRING: "a@example.org"', "1.3.5.1.2.2": 'STRING: 
 ROUTE_IS_SET = {"2.7.1.14.1.2": "INTEGER: 1"}
 
 
-def observe_run(lab, binary, text, addresses):
+def observe_run(lab, binary, text, addresses, options):
     """Returns the values while all instances are master, and the traps of a whole run."""
     node = lab.node("a", binary, layers=("/var/lib",))
     node.run("ip", "link", "set", "lo", "up")
     snmp = Snmp(node)
     try:
-        node.start(text)
+        node.start(text, options=options)
         for address in addresses:
             node.wait_holds(address, 20)
         masters = len(re.findall(r"^vrrp_instance", text, re.M))
@@ -79,9 +79,10 @@ def observe_run(lab, binary, text, addresses):
 def test_snmp_values_and_traps_match_keepalived(binaries, text, addresses):
     """Names, types and values on the same configuration, and all traps."""
     seen = {}
-    for kind in ("keepalived", "ours"):
+    # No host has the address of the file's gateway.
+    for kind, options in (("keepalived", OPTIONS), ("ours", (*OPTIONS, "--await-link=off"))):
         with Laboratory() as lab:
-            seen[kind] = observe_run(lab, binaries[kind], text, addresses)
+            seen[kind] = observe_run(lab, binaries[kind], text, addresses, options)
     if keepalived.is_2_3(binaries):
         walks = seen["keepalived"][0]
         walks[KEEPALIVED] = {name: value for name, value in walks[KEEPALIVED].items() if not re.match(ADDED_BY_2_3, name)}

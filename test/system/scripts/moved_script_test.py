@@ -68,7 +68,7 @@ def test_a_misc_check_follows_a_deploy(lab, binaries, tmp_path):
 def test_a_new_file_that_a_reload_would_refuse_does_not_run(node, binaries, tmp_path, mode, reason):
     start_master(node, tracking("fall 2", command=CHECK, globals_=SECURE))
     deploy(node, "two", mode)
-    node.daemon.wait_logged(f"Script {CHECK} leads to another file now, which is not run: .*{reason}")
+    node.daemon.wait_logged(f"cannot be run: {CHECK} leads to another file now, which is not run: .*{reason}")
     operator = Operator(binaries["ours"], tmp_path)
     node.lab.watch.poll(lambda: reason in operator.ask(node, "health")[1], 10, "a warning")
     deploy(node, "three")

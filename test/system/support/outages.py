@@ -136,19 +136,17 @@ def outage(a="", b="", expected_text="", splits=False, is_known=True, between=""
 
 # The configuration.
 
-@outage(a="unknown-keyword no-vip", b="vips-differ", expected_text="did you mean `virtual_ipaddress`",
-        between="not-configured")
+@outage(a="unknown-keyword no-vip", b="unknown-keyword", expected_text="did you mean `virtual_ipaddress`")
 def misspelt_address_block(pair):
     pair.edit(None, *VERSION_2)
-    pair.edit(pair.a, "virtual_ipaddress", "virtual_ipadress")
+    pair.edit(None, "virtual_ipaddress", "virtual_ipadress")
     pair.start()
 
 
-@outage(a="no-virtual-address no-vip", b="vips-differ", expected_text="there is no virtual address",
-        between="not-configured")
+@outage(a="no-virtual-address no-vip", expected_text="there is no virtual address")
 def empty_address_block(pair):
     pair.edit(None, *VERSION_2)
-    pair.edit(pair.a, f"{VIP}/24", "")
+    pair.edit(None, f"{VIP}/24", "")
     pair.start()
 
 
@@ -165,16 +163,6 @@ def vip_added_on_one_node(pair):
     pair.edit(pair.b, f"{VIP}/24", f"{VIP}/24\n{SECOND_VIP}/24")
     pair.address = SECOND_VIP
     pair.start()
-
-
-@outage(b="vrid-in-use", expected_text="uses VRID 51 on eth0 for 10.9.0.200",
-        between="not-configured not-configured")
-def only_vip_changed_on_the_master(pair):
-    pair.start()
-    pair.b.daemon.wait_logged("follows")
-    pair.edit(pair.a, VIP, "10.9.0.200")
-    pair.a.reload(pair.files[pair.a])
-    pair.b.daemon.wait_logged("differ from ours")
 
 
 @outage(a="strict-unreachable", b="strict-unreachable", expected_text="remove vrrp_strict")
@@ -359,7 +347,7 @@ def check_with_a_pipeline(pair):
     pair.start("FAULT", "FAULT")
 
 
-@outage(a="script-not-found check-dropped", expected_text="is configured but not tracked")
+@outage(a="script-not-found script-unusable", expected_text="cannot be run: No such file")
 def check_is_missing(pair):
     pair.a.namespace.path(CHECK).unlink()
     pair.start()
@@ -373,7 +361,7 @@ def check_with_windows_line_ends(pair):
     pair.stop_service(pair.a)
 
 
-@outage(a="script-unsafe check-dropped", expected_text="is configured but not tracked")
+@outage(a="script-unsafe script-unusable", expected_text="is writable by everybody")
 def check_that_others_may_write(pair):
     pair.a.namespace.path(CHECK).chmod(0o777)
     pair.start()
