@@ -68,6 +68,11 @@ def group_fault(master, backup):
     reload_with(backup, instance(100) + other + config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2")))
 
 
+def check_dropped(master, backup):
+    """A sync group ignores a check that has a weight."""
+    reload_with(backup, instance(100) + config.block("vrrp_sync_group G", config.block("group", "VI_1")))
+
+
 def hang(master, backup):
     os.kill(backup.daemon.child(), signal.SIGSTOP)
 
@@ -75,7 +80,7 @@ def hang(master, backup):
 # Each causes its problem on the backup, or returns the node that has it.
 FAULTS = {
     "check_fails": lambda master, backup: backup.namespace.write(TROUBLE, ""),
-    "check_dropped": lambda master, backup: reload_with(backup, instance(100) + config.block("vrrp_sync_group G", config.block("group", "VI_1"))),
+    "check_dropped": check_dropped,
     "file_changed": lambda master, backup: backup.namespace.write(INCLUDED, instance(90)),
     "reload_refused": lambda master, backup: reload_with(backup, "vrrp_instance VI_1 {\n"),
     "lines_skipped": lambda master, backup: reload_with(backup, instance(100, "no_such_keyword")),
