@@ -53,13 +53,19 @@ subdir('checkers_kernel')
 subdir('daemon')
 subdir('status')
 
+# With sanitizers the parser's cases together come near the limit of CPU time, so the lengthy ones are a test of their own.
+# The timeout leaves room for that limit on a busy machine.
 foreach name, unit : unit_tests
-  test(name,
-    executable('unit_' + name, unit['sources'],
-      link_with: catch_main,
-      implicit_include_directories: false,
-      include_directories: include_directories('.'),
-      dependencies: [precompiled_for_tests, unit['dependencies'], catch2],
-      override_options: quick),
-    suite: 'unit')
+  program = executable('unit_' + name, unit['sources'],
+    link_with: catch_main,
+    implicit_include_directories: false,
+    include_directories: include_directories('.'),
+    dependencies: [precompiled_for_tests, unit['dependencies'], catch2],
+    override_options: quick)
+  if name == 'parser'
+    test(name, program, args: '~[lengthy]', suite: 'unit', timeout: 60)
+    test(name + ', lengthy', program, args: '[lengthy]', suite: 'unit', timeout: 60)
+  else
+    test(name, program, suite: 'unit')
+  endif
 endforeach

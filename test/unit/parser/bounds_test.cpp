@@ -102,7 +102,7 @@ std::vector<Case> oversized() {
 
 }  // namespace
 
-TEST_CASE("pathological input is parsed in bounded time") {
+TEST_CASE("pathological input is parsed in bounded time", "[lengthy]") {
   const auto make_cases = GENERATE(&deeply_nested, &oversized);
   for (const auto &[name, conf, finding] : make_cases()) {
     const auto begin = std::clock();
