@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "catch.hpp"
+#include "vrrp/driver/instance_driver.hpp"
 
 namespace instance_history_test {
 
