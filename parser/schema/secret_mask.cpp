@@ -120,6 +120,16 @@ void add_doubtful_part(std::map<Key, DoubtfulPart> &parts, const Key &key, const
   known = {std::min(known.offset, part.offset), known.is_among_secrets || part.is_among_secrets};
 }
 
+/// A comment sign stays if it may be the mistake: it cuts a value, or is all that the line has.
+std::size_t size_without_comment(std::string_view line) {
+  const auto code = grammar::parse_code(line).text;
+  if (code.size() == line.size()) return line.size();
+  const auto last = code.find_last_not_of(" \t");
+  const bool is_escaped = line[code.size()] == '\\';
+  if (!is_escaped && last != code.npos && last + 1 < code.size()) return last + 1;
+  return code.size() + (is_escaped ? 2 : 1);
+}
+
 /// Returns for each logical line whether it is in a block such as `authentication`, or opens one.
 std::vector<bool> lines_among_secrets(const Source &source) {
   std::vector<bool> result;
@@ -323,16 +333,11 @@ const SecretMask::MaskedLine &SecretMask::masked_file_line(const Position &posit
   return file_lines_.try_emplace(key, clear, std::move(masked)).first->second;
 }
 
+// A long line may have thousands of findings, so it is searched for its comment only once.
 std::string_view SecretMask::file_line(const Position &position) {
-  const std::string_view masked = masked_file_line(position).text;
-  const auto clear = source_.file_line(position);
-  const auto code = grammar::parse_code(clear).text;
-  if (code.size() == clear.size()) return masked;
-  // A comment sign stays if it may be the mistake: it cuts a value, or is all that the line has.
-  const auto last = code.find_last_not_of(" \t");
-  const bool is_escaped = clear[code.size()] == '\\';
-  if (!is_escaped && last != code.npos && last + 1 < code.size()) return masked.substr(0, last + 1);
-  return masked.substr(0, code.size() + (is_escaped ? 2 : 1));
+  const auto [shown, is_new] = shown_sizes_.try_emplace({position.file, position.line});
+  if (is_new) shown->second = size_without_comment(source_.file_line(position));
+  return std::string_view{masked_file_line(position).text}.substr(0, shown->second);
 }
 
 std::string SecretMask::message(const SourceSpan &span, std::string text) {

@@ -69,6 +69,8 @@ class SecretMask {
   std::map<FileLine, std::set<std::pair<std::size_t, std::size_t>>> origins_;
   std::map<std::uint32_t, MaskedLine> statements_;
   std::map<FileLine, MaskedLine> file_lines_;
+  /// The size of each quoted line without its comment.
+  std::map<FileLine, std::size_t> shown_sizes_;
 };
 
 /// Masks the messages of all findings, so that no output has to.
