@@ -186,14 +186,19 @@ bool KnownWords::is_known(std::string_view word, bool is_among_secrets, bool may
 }
 
 void KnownWords::mask_others(std::string_view clear, const DoubtfulPart &part, std::string &masked) const {
-  // A line may have any number of words.
+  // A line may have any number of words. Those beyond the second limit are masked unread.
   constexpr std::size_t max_searches = 32;
+  constexpr std::size_t max_words = 1024;
   std::size_t count = 0;
   const auto mask_unless_known = [&](std::string_view word, bool is_among_secrets) {
     if (!is_known(word, is_among_secrets, ++count <= max_searches))
       masked.replace(offset_in(clear, word), word.size(), word.size(), mask_character);
   };
   for (auto rest = clear.substr(std::min(part.offset, clear.size())); !rest.empty();) {
+    if (count >= max_words) {
+      masked.replace(offset_in(clear, rest), rest.size(), rest.size(), mask_character);
+      return;
+    }
     auto value = resemblance::take_word(rest);
     if (!value.contains('=')) {
       mask_unless_known(value, part.is_among_secrets);
