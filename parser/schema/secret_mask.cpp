@@ -121,8 +121,7 @@ void add_doubtful_part(std::map<Key, DoubtfulPart> &parts, const Key &key, const
 }
 
 /// A comment sign stays if it may be the mistake: it cuts a value, or is all that the line has.
-std::size_t size_without_comment(std::string_view line) {
-  const auto code = grammar::parse_code(line).text;
+std::size_t size_without_comment(std::string_view line, std::string_view code) {
   if (code.size() == line.size()) return line.size();
   const auto last = code.find_last_not_of(" \t");
   const bool is_escaped = line[code.size()] == '\\';
@@ -316,35 +315,35 @@ const SecretMask::MaskedLine &SecretMask::masked_statement(std::uint32_t line) {
   return statements_.try_emplace(line, source_.lines()[line].text, mask_statement(line)).first->second;
 }
 
-const SecretMask::MaskedLine &SecretMask::masked_file_line(const Position &position) {
+const SecretMask::MaskedFileLine &SecretMask::masked_file_line(const Position &position) {
   const FileLine key{position.file, position.line};
   if (const auto known = file_lines_.find(key); known != file_lines_.end()) return known->second;
   const auto clear = source_.file_line(position);
+  const auto code = grammar::parse_code(clear).text;
   auto masked = masked_line(clear);
   if (const auto origins = origins_.find(key); origins != origins_.end()) {
     for (const auto &[offset, length] : origins->second) mask_origin(masked, offset, length);
     mask_lists(masked, clear);
     // The secret of a definition may continue in its comment.
-    mask_rest(masked, grammar::parse_code(clear).text.size() + 1);
+    mask_rest(masked, code.size() + 1);
   }
   if (const auto stray = stray_offsets_.find(key); stray != stray_offsets_.end()) mask_rest(masked, stray->second);
   if (const auto part = doubtful_file_lines_.find(key); part != doubtful_file_lines_.end())
-    known_words_->mask_others(grammar::parse_code(clear).text, part->second, masked);
-  return file_lines_.try_emplace(key, clear, std::move(masked)).first->second;
+    known_words_->mask_others(code, part->second, masked);
+  return file_lines_.try_emplace(key, MaskedLine{clear, std::move(masked)}, size_without_comment(clear, code))
+      .first->second;
 }
 
-// A long line may have thousands of findings, so it is searched for its comment only once.
 std::string_view SecretMask::file_line(const Position &position) {
-  const auto [shown, is_new] = shown_sizes_.try_emplace({position.file, position.line});
-  if (is_new) shown->second = size_without_comment(source_.file_line(position));
-  return std::string_view{masked_file_line(position).text}.substr(0, shown->second);
+  const auto &[line, shown_size] = masked_file_line(position);
+  return std::string_view{line.text}.substr(0, shown_size);
 }
 
 std::string SecretMask::message(const SourceSpan &span, std::string text) {
   const auto first_quote = text.find('`');
   if (first_quote == text.npos || span.line >= source_.lines().size()) return text;
   const auto &logical = masked_statement(span.line);
-  const auto &physical = masked_file_line(source_.outermost(span));
+  const auto &physical = masked_file_line(source_.outermost(span)).line;
   if (logical.secret_words.empty() && physical.secret_words.empty()) return text;
   // A truncated text ends in a partial word, which could not be recognised as a secret.
   const bool is_clipped = text.size() + 4 > Diagnostics::max_text_size;

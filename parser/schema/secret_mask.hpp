@@ -42,6 +42,11 @@ class SecretMask {
     /// Where each word with a secret begins in `text`.
     std::map<std::string_view, std::size_t> secret_words;
   };
+  struct MaskedFileLine {
+    MaskedLine line;
+    /// The size of the line without its comment.
+    std::size_t shown_size;
+  };
   /// A file's index and a line's number.
   using FileLine = std::pair<std::uint32_t, std::uint32_t>;
 
@@ -52,7 +57,7 @@ class SecretMask {
   void note_origins(std::uint32_t line);
   void mask_cut_definition(const SourceSpan &sign);
   const MaskedLine &masked_statement(std::uint32_t line);
-  const MaskedLine &masked_file_line(const Position &position);
+  const MaskedFileLine &masked_file_line(const Position &position);
 
   const Source &source_;
   /// The statements with an unknown keyword, and the keyword that was probably meant.
@@ -68,9 +73,7 @@ class SecretMask {
   /// Offset and length of the secrets that cannot be recognised from their physical line alone.
   std::map<FileLine, std::set<std::pair<std::size_t, std::size_t>>> origins_;
   std::map<std::uint32_t, MaskedLine> statements_;
-  std::map<FileLine, MaskedLine> file_lines_;
-  /// The size of each quoted line without its comment.
-  std::map<FileLine, std::size_t> shown_sizes_;
+  std::map<FileLine, MaskedFileLine> file_lines_;
 };
 
 /// Masks the messages of all findings, so that no output has to.
