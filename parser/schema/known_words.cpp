@@ -186,8 +186,9 @@ bool KnownWords::is_known(std::string_view word, bool is_among_secrets, bool may
 }
 
 void KnownWords::mask_others(std::string_view clear, const DoubtfulPart &part, std::string &masked) const {
-  // A line may have any number of words. Those beyond the second limit are masked unread.
+  // The search for a misspelling is slow, so only the first words get one.
   constexpr std::size_t max_searches = 32;
+  // A line may have any number of words. After this many, the rest of the line is masked as a whole.
   constexpr std::size_t max_words = 1024;
   std::size_t count = 0;
   const auto mask_unless_known = [&](std::string_view word, bool is_among_secrets) {

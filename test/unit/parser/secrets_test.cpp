@@ -12,6 +12,7 @@
 #include "parse.hpp"
 #include "parser/output/dump.hpp"
 #include "parser/output/render_machine.hpp"
+#include "parser/schema/known_words.hpp"
 #include "parser/schema/schema.hpp"
 
 namespace secrets_test {
@@ -273,6 +274,16 @@ TEST_CASE("a word that is not understood is shown only if it resembles a known o
   for (const std::string line : {"state MASTR", "priority 10O", "advert_int 1s", "unicast_src_ip 192.0.2.300",
                                  "track_everything", "priority $PRIORITY", "nopreempt yes", "state VI_2"})
     CHECK(parse::rendered(parse::text(parse::instance(line))).contains("    " + line + "\n"));
+}
+
+TEST_CASE("after 1,024 words that are not understood, the rest of a line is masked") {
+  std::string shown = "on";
+  for (int count = 1; count < 1024; ++count) shown += " on";
+  const auto clear = shown + " on sesame";
+  auto masked = clear;
+  const auto loaded = parse::text("");
+  KnownWords{loaded.source}.mask_others(clear, {}, masked);
+  CHECK(masked == shown + "**********");
 }
 
 TEST_CASE("a placeholder in a password is not shown") {
