@@ -359,8 +359,8 @@ def release_syntax_step():
 
 
 def extended_tasks(optimized):
-    """What --all adds. The tests that leave most CPU time come first, while there is much to compile. The checks that no
-    task needs come last, and use the time that the other tests leave."""
+    """What --all adds. The tests that leave most CPU time come first, while there is much to compile. The check that no
+    task needs comes last, and uses the time that the other tests leave."""
     return [
         Task(Kind.TESTING, lambda: twin_step(TWIN), (optimized.product,)),
         Task(Kind.TESTING, lambda: faults_step("injected failures, a sample", "--sample", FAULTS), (optimized.product,)),
@@ -369,7 +369,6 @@ def extended_tasks(optimized):
         Task(Kind.TESTING, lambda: vm_step(*IN_BRIEF), (optimized.computing_suites,)),
         *BuildTasks(SANITIZED, suites=SANITIZED_SUITES).all,
         Task(Kind.COMPUTING, tidy_step),
-        Task(Kind.COMPUTING, release_syntax_step),
     ]
 
 
@@ -502,6 +501,7 @@ def long_steps():
         Step("tidy", 40, bound(tidy_step, "--all")),
         Step("clang", 40, clang_step),
         Step("syntax", 10, debian_13_syntax_step),
+        Step("syntax-release", 5, release_syntax_step),
         Step("unit-arm64", 30, bound(counting_step, "unit tests on arm64", [release / "unit-arm64"])),
         Step("package", 15, bound(step, "the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])),
         Step("readme", 70, bound(counting_step, "README on bare Debian 12 and 13", [release / "readme"])),

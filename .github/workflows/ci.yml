@@ -74,6 +74,7 @@ jobs:
           fetch-depth: 0
       - *install-micromamba
       - run: .ci/run
+      - run: test/release/syntax
 
   release:
     if: github.ref_type == 'tag'

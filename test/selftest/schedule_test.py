@@ -87,7 +87,7 @@ def test_only_the_steps_without_deadlines_have_idle_priority(steps):
     schedule.run(runner.tasks(argparse.Namespace(all=True, long=False)))
     idle = {name for name, command in steps.items() if command[0] == runner.idle_priority()[0]}
     without_deadlines = {"clang-tidy", "build-optimized: sim, manual", "build-sanitized: fuzz, corpus"}
-    assert idle == without_deadlines | {name for name in steps if "compiling" in name or "syntax" in name}
+    assert idle == without_deadlines | {name for name in steps if "compiling" in name}
     assert list(steps)[-1] == "build-optimized: timed system tests"
 
 
