@@ -140,14 +140,32 @@ def build_step(build, *targets, units=True):
     return configured if configured.failed else compile_step(f"compiling in {build.name}/", build, *targets)
 
 
+def introspected(build, what):
+    return json.loads((build / f"meson-info/intro-{what}.json").read_text())
+
+
+def files_of_targets(build, is_wanted):
+    """Returns the files of the wanted targets of a configured build, as ninja names them."""
+    return [os.path.relpath(file, build) for target in introspected(build, "targets") if is_wanted(target) for file in target["filename"]]
+
+
 def product_step(build, units):
     """Configures, and builds what gets installed and the subverted daemon. The system tests need no more."""
     configured = configure_step(build, units)
     if configured.failed:
         return configured
-    targets = json.loads((build / "meson-info/intro-targets.json").read_text())
-    files = [os.path.relpath(file, build) for target in targets if target["installed"] for file in target["filename"]]
+    files = files_of_targets(build, lambda target: target["installed"])
     return compile_step(f"{build.name}: compiling the product", build, *files, "test/faults/subverted")
+
+
+def programs_step(build, suites):
+    """Configures, and builds only the programs that these suites of Meson run."""
+    configured = configure_step(build, units="unit" in suites)
+    if configured.failed:
+        return configured
+    tests = [test for test in introspected(build, "tests") if any(name.partition(":")[2] in suites for name in test["suite"])]
+    needed = {target for test in tests for target in test["depends"]}
+    return compile_step(f"{build.name}: compiling the tests", build, *files_of_targets(build, lambda target: target["id"] in needed))
 
 
 def meson_step(name, build, suites, *arguments, prefix=()):
@@ -244,15 +262,22 @@ class SystemTests:
 
 
 class BuildTasks:
-    """The tasks that compile in a build directory, and run these `suites` of Meson and the SystemTests `system`, if any."""
+    """The tasks that compile in a build directory, and run these `suites` of Meson and the SystemTests `system`."""
 
-    def __init__(self, build, system=None, suites=SUITES):
+    def __init__(self, build, system, suites=SUITES):
         self.product = Task(Kind.COMPUTING, lambda: product_step(build, units="unit" in suites))
         self.rest = Task(Kind.COMPUTING, lambda: compile_step(f"{build.name}: compiling the tests", build), (self.product,))
         self.computing_suites = Task(Kind.COMPUTING, lambda: computing_suites_step(build, suites), (self.rest,))
-        self.all = [self.product, self.rest, *(system.tasks(self.product) if system else ()), self.computing_suites]
+        self.all = [self.product, self.rest, *system.tasks(self.product), self.computing_suites]
         if "unit" in suites:
             self.all.append(Task(Kind.TESTING, lambda: unit_step(build), (self.rest,)))
+
+
+def sanitized_tasks():
+    """These tasks run no daemon, so they need only a part of the build."""
+    programs = Task(Kind.COMPUTING, lambda: programs_step(SANITIZED, SANITIZED_SUITES))
+    return [programs, Task(Kind.COMPUTING, lambda: computing_suites_step(SANITIZED, SANITIZED_SUITES), (programs,)),
+            Task(Kind.TESTING, lambda: unit_step(SANITIZED), (programs,))]
 
 
 def timed_step(markers="alone and not long"):
@@ -367,7 +392,7 @@ def extended_tasks(optimized):
         Task(Kind.TESTING, rpm_step, (optimized.computing_suites,)),
         # It runs ninja in the optimised build's directory, where nothing else may run then.
         Task(Kind.TESTING, lambda: vm_step(*IN_BRIEF), (optimized.computing_suites,)),
-        *BuildTasks(SANITIZED, suites=SANITIZED_SUITES).all,
+        *sanitized_tasks(),
         Task(Kind.COMPUTING, tidy_step),
     ]
 

@@ -77,7 +77,7 @@ def steps(monkeypatch, tmp_path):
     monkeypatch.setattr(runner, "step", step)
     monkeypatch.setattr(runner, "pytest_command", lambda *_: ["true"])
     monkeypatch.setattr(runner, "LOGS", tmp_path)
-    monkeypatch.setattr(runner, "product_step", lambda build, units: runner.compile_step(f"{build.name}: compiling the product", build))
+    monkeypatch.setattr(runner, "introspected", lambda *_: [])
     monkeypatch.setattr(runner.rights, "obstacle", lambda: None)
     monkeypatch.setattr(runner.keepalived, "unpack", lambda: None)
     return commands
@@ -87,7 +87,7 @@ def test_only_the_steps_without_deadlines_have_idle_priority(steps):
     schedule.run(runner.tasks(argparse.Namespace(all=True, long=False)))
     idle = {name for name, command in steps.items() if command[0] == runner.idle_priority()[0]}
     without_deadlines = {"clang-tidy", "build-optimized: sim, manual", "build-sanitized: fuzz, corpus"}
-    assert idle == without_deadlines | {name for name in steps if "compiling" in name}
+    assert idle == without_deadlines | {name for name in steps if "compiling" in name or "configuring" in name}
     assert list(steps)[-1] == "build-optimized: timed system tests"
 
 
@@ -99,6 +99,16 @@ def test_continuous_integration_runs_each_suite_and_each_system_test_once(steps)
     assert sorted(suites) == sorted(declared) and "unit" in declared
     parts = [command[command.index("not alone and not long") + 1] for name, command in steps.items() if name.endswith(": system tests")]
     assert sorted(parts) == ["--selection", "--without-selection"]
+
+
+def test_a_build_for_some_suites_compiles_only_their_programs(steps, monkeypatch):
+    suites = {"unit_base": "unit", "fuzz_advert": "fuzz", "explore": "sim"}
+    facts = {"tests": [{"suite": [f"sempervivum:{suite}"], "depends": [name]} for name, suite in suites.items()],
+             "targets": [{"id": name, "filename": [runner.SANITIZED / "test" / name]} for name in (*suites, "adverts")]}
+    monkeypatch.setattr(runner, "introspected", lambda _, what: facts[what])
+    runner.programs_step(runner.SANITIZED, ("unit", "fuzz"))
+    targets = [word for word in steps["build-sanitized: compiling the tests"] if word.startswith("test/")]
+    assert targets == ["test/unit_base", "test/fuzz_advert"]
 
 
 @pytest.mark.parametrize("made, is_in_root", ((Count(3), True), (Count(2, 1), True), (Count(skipped=("no mirror",)), False)))
