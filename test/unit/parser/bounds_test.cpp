@@ -18,8 +18,18 @@ std::string repeated(std::string_view text, std::size_t count) {
   return all;
 }
 
-/// The CPU time limit, far more than any case needs with sanitizers.
-constexpr std::clock_t limit = 30 * CLOCKS_PER_SEC;
+/// Returns the CPU time that an ordinary file of a megabyte needs in this build and on this host.
+std::clock_t ordinary_time() {
+  std::string conf;
+  for (int i = 0; i < 8000; ++i) {
+    conf += "vrrp_instance A" + std::to_string(i) + " {\n interface eth" + std::to_string(i) +
+            "\n virtual_router_id 51\n priority 100\n advert_int 1\n virtual_ipaddress {\n  10.0." +
+            std::to_string(i / 250) + "." + std::to_string(i % 250 + 1) + "\n }\n}\n";
+  }
+  const auto begin = std::clock();
+  REQUIRE(parse::text(conf).valid());
+  return std::clock() - begin;
+}
 
 struct Case {
   std::string name;
@@ -103,6 +113,8 @@ std::vector<Case> oversized() {
 }  // namespace
 
 TEST_CASE("pathological input is parsed in bounded time", "[lengthy]") {
+  // The slowest case needs about six times as long as the ordinary file, with and without sanitizers.
+  static const auto limit = 20 * ordinary_time();
   const auto make_cases = GENERATE(&deeply_nested, &oversized);
   for (const auto &[name, conf, finding] : make_cases()) {
     const auto begin = std::clock();
