@@ -28,6 +28,7 @@ from lab import counts, keepalived, rights, traces
 from lab.checks import ROOT
 from lab.counts import Count
 from lab.earlier import RELEASES
+from lab.meson import introspect
 from lab.minimal_root import root_for_tests
 from long_run import Step
 from schedule import Kind, Task
@@ -140,13 +141,9 @@ def build_step(build, *targets, units=True):
     return configured if configured.failed else compile_step(f"compiling in {build.name}/", build, *targets)
 
 
-def introspected(build, what):
-    return json.loads((build / f"meson-info/intro-{what}.json").read_text())
-
-
 def files_of_targets(build, is_wanted):
     """Returns the files of the wanted targets of a configured build, as ninja names them."""
-    return [os.path.relpath(file, build) for target in introspected(build, "targets") if is_wanted(target) for file in target["filename"]]
+    return [os.path.relpath(file, build) for target in introspect(build, "targets") if is_wanted(target) for file in target["filename"]]
 
 
 def product_step(build, units):
@@ -163,7 +160,7 @@ def programs_step(build, suites):
     configured = configure_step(build, units="unit" in suites)
     if configured.failed:
         return configured
-    tests = [test for test in introspected(build, "tests") if any(name.partition(":")[2] in suites for name in test["suite"])]
+    tests = [test for test in introspect(build, "tests") if any(name.partition(":")[2] in suites for name in test["suite"])]
     needed = {target for test in tests for target in test["depends"]}
     return compile_step(f"{build.name}: compiling the tests", build, *files_of_targets(build, lambda target: target["id"] in needed))
 

@@ -77,7 +77,7 @@ def steps(monkeypatch, tmp_path):
     monkeypatch.setattr(runner, "step", step)
     monkeypatch.setattr(runner, "pytest_command", lambda *_: ["true"])
     monkeypatch.setattr(runner, "LOGS", tmp_path)
-    monkeypatch.setattr(runner, "introspected", lambda *_: [])
+    monkeypatch.setattr(runner, "introspect", lambda *_: [])
     monkeypatch.setattr(runner.rights, "obstacle", lambda: None)
     monkeypatch.setattr(runner.keepalived, "unpack", lambda: None)
     return commands
@@ -105,7 +105,7 @@ def test_a_build_for_some_suites_compiles_only_their_programs(steps, monkeypatch
     suites = {"unit_base": "unit", "fuzz_advert": "fuzz", "explore": "sim"}
     facts = {"tests": [{"suite": [f"sempervivum:{suite}"], "depends": [name]} for name, suite in suites.items()],
              "targets": [{"id": name, "filename": [runner.SANITIZED / "test" / name]} for name in (*suites, "adverts")]}
-    monkeypatch.setattr(runner, "introspected", lambda _, what: facts[what])
+    monkeypatch.setattr(runner, "introspect", lambda _, what: facts[what])
     runner.programs_step(runner.SANITIZED, ("unit", "fuzz"))
     targets = [word for word in steps["build-sanitized: compiling the tests"] if word.startswith("test/")]
     assert targets == ["test/unit_base", "test/fuzz_advert"]
