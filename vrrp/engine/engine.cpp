@@ -84,6 +84,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                              .netlink = socket_,
                              .local_routes = local_routes_,
                              .reconciler = reconciler_,
+                             .settings_watch = host_setup_.settings_watch(),
                              .pacer = pacer_,
                              .announcement_log = announcement_log_,
                              .source_announcer = source_announcer_,

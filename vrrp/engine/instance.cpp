@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "base/format.hpp"
-#include "netlink/sysctl.hpp"
 #include "vrrp/announce/announcements.hpp"
 #include "vrrp/kernel/primary_address.hpp"
 #include "vrrp/notify/instance_log.hpp"
@@ -348,21 +347,7 @@ void Instance::stop_announcing() {
 /// The successor is about to announce the VIPs.
 void Instance::on_resigning() {
   stop_announcing();
-  set_accept_local(false);
-}
-
-void Instance::set_accept_local(bool answers) {
-  const bool may = plan().family == base::Family::ipv4 && plan().key().virtual_link;
-  if (!may || std::exchange(accept_local_, answers) == answers) return;
-  write_accept_local();
-}
-
-void Instance::write_accept_local() {
-  const auto setting = netlink::interface_setting(plan().family, plan().interface.view(), "accept_local");
-  const auto written = netlink::write_sysctl(setting, accept_local_ ? 1 : 0);
-  if (!written && !is_accept_local_unwritten_) dependencies_.log.warning("{}", written.error().message());
-  is_accept_local_unwritten_ = netlink::failed_transiently(written);
-  if (is_accept_local_unwritten_) repeat_later();
+  dependencies_.settings_watch.set_resigning(plan().name, true);
 }
 
 void Instance::repeat_later() {
@@ -371,7 +356,6 @@ void Instance::repeat_later() {
 }
 
 void Instance::repeat() {
-  if (is_accept_local_unwritten_) write_accept_local();
   if (router().state() != State::master || router().in_graceful_stop()) has_guessed_router_flag_ = false;
   if (has_guessed_router_flag_) {
     // Only the flag is needed: nothing is announced until the guess can be corrected.
@@ -397,7 +381,8 @@ void Instance::perform(const Explain &decision, base::Priority) {
   if (decision.to == State::init && history_.woke_at()) dependencies_.listener.on_stop_after_stall(*this);
   if (decision.from == State::master && decision.to != State::master) dependencies_.listener.on_master_left(*this);
   if (decision.from == State::master && decision.to == State::init) dependencies_.listener.on_master_stopped();
-  if (router().started() && !router().in_graceful_stop() && !router().in_switchover()) set_accept_local(true);
+  if (router().started() && !router().in_graceful_stop() && !router().in_switchover())
+    dependencies_.settings_watch.set_resigning(plan().name, false);
   dependencies_.listener.on_decision();
 }
 

@@ -8,7 +8,7 @@
 ///
 /// Three reactions to a decision concern only the host, so the system tests cover them and the simulation does not. In
 /// perform(const Explain &) it announces the source address, sends the advert that takes the VIPs back from a refused
-/// successor, and sets the sysctl accept_local.
+/// successor, and tells the SettingsWatch that a resignation is over.
 ///
 /// Thread: the protocol thread only. Allocates nothing per packet.
 #pragma once
@@ -42,6 +42,7 @@
 #include "vrrp/examination/finding.hpp"
 #include "vrrp/guard/lease_holder.hpp"
 #include "vrrp/kernel/reconciler.hpp"
+#include "vrrp/kernel/settings_watch.hpp"
 #include "vrrp/notify/notifier.hpp"
 #include "vrrp/notify/observer.hpp"
 #include "vrrp/plan/plan.hpp"
@@ -94,6 +95,7 @@ class Instance final : public InstanceDriver,
     netlink::Socket &netlink;
     netlink::LocalRoutes &local_routes;
     Reconciler &reconciler;
+    SettingsWatch &settings_watch;
     Pacer &pacer;
     AnnouncementLog &announcement_log;
     SourceAnnouncer &source_announcer;
@@ -199,8 +201,6 @@ class Instance final : public InstanceDriver,
   void stop_announcing();
   void remove_leftover_vips();
   void announce_extra();
-  void set_accept_local(bool answers);
-  void write_accept_local();
   void repeat_later();
   void repeat();
   // The priority is that at the time when the effect was queued.
@@ -232,12 +232,9 @@ class Instance final : public InstanceDriver,
   std::optional<base::Moment> last_transition_;
   base::Instant created_at_ = base::Clock::now();
   bool is_handed_over_ = false;
-  /// Whether accept_local is to be set on its VMAC interface.
-  bool accept_local_ = true;
-  bool is_accept_local_unwritten_ = false;
   /// The last announcements were made without knowing their router flag.
   bool has_guessed_router_flag_ = false;
-  /// Exists only while one of these two is being retried.
+  /// Exists only while that guess is being retried.
   std::unique_ptr<base::Retry> retry_;
   AdvertPort port_;
 };

@@ -95,6 +95,7 @@ class HostSetup {
   void inherit_settings(const std::map<std::string, std::int64_t> &originals);
   InterfaceSettings &settings() { return settings_; }
   const InterfaceSettings &settings() const { return settings_; }
+  SettingsWatch &settings_watch() { return settings_watch_; }
   /// Undoes the setup when the daemon stops. With `keep` only the sysctls are restored. `done` is called from the event
   /// loop once the kernel has confirmed this and all of the reconciler's removals. It waits for the end of a shortage.
   void release(bool keep, std::function<void()> done);

@@ -19,10 +19,18 @@ netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan) {
   return settings;
 }
 
-std::vector<LinkSysctl> ipv4_sysctls(const VirtualLinkPlan &plan) {
+LinkSysctl accept_local_sysctl(const std::string &vmac, bool is_resigning) {
+  return {netlink::interface_setting(vmac, netlink::Ipv4Setting::accept_local), is_resigning ? 0 : 1};
+}
+
+std::vector<LinkSysctl> ipv4_sysctls(const VirtualLinkPlan &plan, bool is_resigning) {
   std::vector<LinkSysctl> all;
-  for (const auto &[setting, value] : kind_settings(plan).ipv4)
-    all.push_back({netlink::interface_setting(plan.name, setting), value});
+  for (const auto &[setting, value] : kind_settings(plan).ipv4) {
+    if (setting == netlink::Ipv4Setting::accept_local)
+      all.push_back(accept_local_sysctl(plan.name, is_resigning));
+    else
+      all.push_back({netlink::interface_setting(plan.name, setting), value});
+  }
   return all;
 }
 

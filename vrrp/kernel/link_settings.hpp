@@ -28,8 +28,11 @@ struct LinkSysctl {
 
 inline constexpr auto ipv6_switch = "disable_ipv6";
 
-/// Returns the IPv4 part of kind_settings() as sysctls.
-std::vector<LinkSysctl> ipv4_sysctls(const VirtualLinkPlan &plan);
+/// Returns accept_local of an IPv4 VMAC, which is off while its instance resigns. Otherwise the kernel would answer the
+/// successor's GARPs from the virtual MAC, and so lead the switches back to this node.
+LinkSysctl accept_local_sysctl(const std::string &vmac, bool is_resigning);
+/// Returns the IPv4 part of kind_settings() as sysctls, with the value of accept_local_sysctl().
+std::vector<LinkSysctl> ipv4_sysctls(const VirtualLinkPlan &plan, bool is_resigning);
 /// Returns the IPv6 settings, which netlink cannot change.
 std::vector<LinkSysctl> ipv6_sysctls(const VirtualLinkPlan &plan);
 /// Returns the sysctls that must be on, so that the base of an IPv4 VMAC answers ARP only for its own addresses.

@@ -41,12 +41,29 @@ void SettingsWatch::set_wanted(const std::vector<VirtualLinkPlan> &plans) {
   due_.clear();
   deviations_.clear();
   alarm_.cancel();
-  for (const auto &plan : plans)
+  ipv4_vmacs_.clear();
+  for (const auto &plan : plans) {
     if (std::holds_alternative<netlink::Macvlan>(plan.kind)) watched_.insert(plan.name);
+    if (is_ipv4_vmac(plan)) ipv4_vmacs_.emplace(plan.owner, plan.name);
+  }
+  std::erase_if(resigning_, [this](const std::string &instance) { return !ipv4_vmacs_.contains(instance); });
   if (watched_.empty()) return;
   if (const auto follows = monitor_.follow_settings(); !follows)
     log_.warning("Changes of rp_filter are noticed late until a reload: {}", follows.error().message());
   on_settings_change({});
+}
+
+// A check repeats and reports a write that has failed.
+void SettingsWatch::set_resigning(const std::string &instance, bool is_resigning) {
+  if (resigning_.contains(instance) == is_resigning || !ipv4_vmacs_.contains(instance)) return;
+  if (is_resigning)
+    resigning_.insert(instance);
+  else
+    resigning_.erase(instance);
+  for (auto [at, end] = ipv4_vmacs_.equal_range(instance); at != end; ++at) {
+    const auto wanted = accept_local_sysctl(at->second.text(), is_resigning);
+    if (!netlink::write_sysctl(wanted.path, wanted.value)) check_soon(at->second);
+  }
 }
 
 void SettingsWatch::on_netlink_change(const netlink::Change &change) {
@@ -91,7 +108,7 @@ void SettingsWatch::choose_next_in_turn() {
 void SettingsWatch::check(const base::InterfaceName &name, base::Instant now) {
   const auto [plan, link] = links_.find_ready(name.text());
   if (link == nullptr) return;
-  for (const auto &wanted : ipv4_sysctls(*plan)) keep(wanted, now);
+  for (const auto &wanted : ipv4_sysctls(*plan, resigning_.contains(plan->owner))) keep(wanted, now);
   for (const auto &wanted : ipv6_sysctls(*plan))
     if (!wanted.path.ends_with(ipv6_switch) || !is_ipv6_switch_deliberate(*plan, *link)) keep(wanted, now);
   for (const auto &path : base_sysctls(*plan)) keep_on_host(path, now);

@@ -36,6 +36,8 @@ class SettingsWatch {
 
   /// Replaces the watched links, and checks all of them soon. Without a VMAC the watch never wakes the process.
   void set_wanted(const std::vector<VirtualLinkPlan> &plans);
+  /// Changes accept_local of the instance's IPv4 VMACs at once (link_settings.hpp), and keeps the new value.
+  void set_resigning(const std::string &instance, bool is_resigning);
   /// Must be called for every change.
   void on_netlink_change(const netlink::Change &change);
   void add_problems(base::Problems &problems) const;
@@ -67,6 +69,10 @@ class SettingsWatch {
   base::Log log_;
   std::set<base::InterfaceName> watched_;
   std::set<base::InterfaceName> due_;
+  /// The names of the IPv4 VMACs, by the name of their instance.
+  std::multimap<std::string, base::InterfaceName> ipv4_vmacs_;
+  /// The instances with such a VMAC that wait for a successor.
+  std::set<std::string> resigning_;
   /// The VMAC whose turn was last.
   base::InterfaceName last_in_turn_;
   /// The end of the frequent checks.

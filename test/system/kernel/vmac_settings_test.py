@@ -1,12 +1,17 @@
 """The sysctls that a VMAC needs stay as they are when udev or `sysctl --system` writes others."""
 
+import dataclasses
+
 import pytest
 
 from lab import config
-from system.support.keepalivedctl import CTL, ctl_beside, wait_health
+from system.support.keepalivedctl import CTL, Command, ctl_beside, wait_health
 
 VIP = config.V3.virtual_address
 VIP6 = ("fe80::100/64", "fd00:9::100/64")
+READ_ONLY = ("unshare", "--mount", "sh", "-ec", 'mount --bind -o ro /proc/sys /proc/sys; exec "$@"', "sh")
+OWN_VMAC = (config.V3, ("use_vmac",))
+ADDRESS_VMAC = (config.PROTOCOLS[2], ("use_vmac_addr", config.block("virtual_ipaddress_excluded", f"{VIP}/24")))
 
 
 @pytest.fixture
@@ -83,6 +88,31 @@ def test_settings_that_an_operator_may_want_stay(node):
     assert read(node, "ipv4/conf/eth0/arp_ignore") == 2 and "fd00:7::1" in node.run("ip", "address")
 
 
+@pytest.mark.parametrize("protocol, lines, prefix", ((*OWN_VMAC, ()), (*OWN_VMAC, READ_ONLY), (*ADDRESS_VMAC, ())),
+                         ids=("own", "container", "of-an-address"))
+def test_a_master_that_resigns_does_not_answer_the_garps_of_its_successor(lab, node, peer, protocol, lines, prefix):
+    """An answer from the virtual MAC would lead the switches back to it. It needs accept_local."""
+    node.start(config.pair(protocol, node.number, 200, *lines), prefix=prefix)
+    node.wait_holds(VIP)
+    settings = "ipv4/conf/" + node.run("ip", "-oneline", "address", "show", "to", VIP).split()[1]
+    # The master waits for a successor for longer than an interval.
+    node.reload(config.pair(dataclasses.replace(protocol, interval=30), node.number, 200, *lines))
+    lab.watch.until(lambda: lab.capture.adverts()[-1].interval == 30, 10, "the long interval")
+    failover = Command(node, "failover", "--force")
+    lab.watch.until(lambda: lab.capture.adverts()[-1].priority == 0, 10, "the resignation")
+    write(node, f"{settings}/rp_filter", 2)
+    wait_value(node, f"{settings}/rp_filter", 0)
+
+    node.daemon.freeze()
+    peer.start(config.pair(protocol, peer.number, 100, *lines))
+    lab.watch.until(lambda: len(lab.capture.announcements(VIP, node=peer.name)) >= 5, 10, "the successor's GARPs")
+    node.daemon.thaw()
+    assert failover.result()[0] == 0
+    assert not lab.capture.announcements(VIP, since=lab.capture.adverts(node=peer.name)[0].stamp, node=node.name)
+    wait_value(node, f"{settings}/accept_local", 1)
+    assert not node.daemon.logged("accept_local")
+
+
 def test_the_daemon_does_not_fight_a_program_that_insists(node):
     start(node)
     path = "ipv4/conf/vrrp.51/rp_filter"
@@ -95,11 +125,10 @@ def test_the_daemon_does_not_fight_a_program_that_insists(node):
 
 
 def test_a_setting_that_cannot_be_written_is_logged_and_shown(node):
-    read_only = ("unshare", "--mount", "sh", "-ec", 'mount --bind -o ro /proc/sys /proc/sys; exec "$@"', "sh")
     write(node, "ipv6/conf/default/disable_ipv6", 1)
     write(node, "ipv6/conf/eth0/disable_ipv6", 0)
     vips = config.block("virtual_ipaddress_excluded", VIP6[1])
-    node.start(config.pair(config.V3, 1, 100, "use_vmac", vips), prefix=read_only)
+    node.start(config.pair(config.V3, 1, 100, "use_vmac", vips), prefix=READ_ONLY)
     problem = "cannot set sysctl net/ipv6/conf/vrrp.51/disable_ipv6 to 0: Read-only file system"
     node.daemon.wait_logged(problem)
     wait_health(node, problem)
