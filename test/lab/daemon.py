@@ -13,6 +13,8 @@ CONFIG = "/run/lab/keepalived.conf"
 OPTIONS = ("--dont-fork", "--log-console", "--log-detail")
 # With these options, a pause of the machine does not end the wait for a notify script.
 PATIENT = (*OPTIONS, "--notify-wait=60")
+# With this prefix, the daemon sees a read-only /proc/sys, as in a container.
+READ_ONLY = ("unshare", "--mount", "sh", "-ec", 'mount --bind -o ro /proc/sys /proc/sys; exec "$@"', "sh")
 TIMESTAMP = re.compile(r"^\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}: ")
 SANITIZER = re.compile(r"(ERROR|WARNING): \w+Sanitizer|runtime error:")
 ENTERING = re.compile(r"\((?P<instance>[^)]+)\) Entering (?P<state>MASTER|BACKUP|FAULT) STATE")

@@ -234,7 +234,7 @@ class Instance final : public InstanceDriver,
   bool is_handed_over_ = false;
   /// The last announcements were made without knowing their router flag.
   bool has_guessed_router_flag_ = false;
-  /// Exists only while that guess is being retried.
+  /// Exists only while repeat() waits for the router flag to become readable.
   std::unique_ptr<base::Retry> retry_;
   AdvertPort port_;
 };

@@ -53,7 +53,7 @@ void SettingsWatch::set_wanted(const std::vector<VirtualLinkPlan> &plans) {
   on_settings_change({});
 }
 
-// A check repeats and reports a write that has failed.
+// If a write fails, the next check of that VMAC tries it again and reports the failure.
 void SettingsWatch::set_resigning(const std::string &instance, bool is_resigning) {
   if (resigning_.contains(instance) == is_resigning || !ipv4_vmacs_.contains(instance)) return;
   if (is_resigning)

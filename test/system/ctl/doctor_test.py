@@ -6,7 +6,7 @@ import socket
 import pytest
 
 from lab import config
-from lab.daemon import CONFIG, OPTIONS
+from lab.daemon import CONFIG, OPTIONS, READ_ONLY
 from system.support.doctor_setups import MODES, V4, V6, FaultyPair, case, ctl, doctor, drop_adverts, with_ctl
 from system.support.reload_walks import WALKS
 from system.support.vmac_cases import CASES
@@ -47,8 +47,7 @@ def test_a_vip_on_the_wrong_interface_is_named_with_the_keyword_that_moves_it(no
 def test_rp_filter_is_named_on_the_vmac_of_a_vip_with_another_interface(node):
     node.run("sh", "-ec", "ip link add eth1 up type veth peer far; ip link set far up; ip address add 172.20.0.1/16 dev eth1")
     # With a read-only /proc/sys the daemon cannot turn the filter off again.
-    read_only = ("unshare", "--mount", "sh", "-ec", 'mount --bind -o ro /proc/sys /proc/sys; exec "$@"', "sh")
-    node.start(config.pair(V4, 1, 200, "use_vmac_addr").replace("10.9.0.100/24", "172.20.0.100/16 dev eth1"), prefix=read_only)
+    node.start(config.pair(V4, 1, 200, "use_vmac_addr").replace("10.9.0.100/24", "172.20.0.100/16 dev eth1"), prefix=READ_ONLY)
     node.wait_holds("172.20.0.100")
     assert doctor(node)[1] == []
     node.run("sh", "-c", "echo 1 > /proc/sys/net/ipv4/conf/all/rp_filter")

@@ -3,10 +3,10 @@
 import pytest
 
 from lab import config
+from lab.daemon import READ_ONLY
 from lab.operator_view import Operator
 
 ADDRESS = config.V3.virtual_address
-READ_ONLY = ("unshare", "--mount", "sh", "-ec", 'mount --bind -o ro /proc/sys /proc/sys; exec "$@"', "sh")
 OF_BASE = [f"net.ipv4.conf.eth0.{name}" for name in ("arp_ignore", "arp_filter", "promote_secondaries")]
 OF_ALL = "net.ipv4.conf.all.rp_filter"
 

@@ -5,11 +5,11 @@ import dataclasses
 import pytest
 
 from lab import config
+from lab.daemon import READ_ONLY
 from system.support.keepalivedctl import CTL, Command, ctl_beside, wait_health
 
 VIP = config.V3.virtual_address
 VIP6 = ("fe80::100/64", "fd00:9::100/64")
-READ_ONLY = ("unshare", "--mount", "sh", "-ec", 'mount --bind -o ro /proc/sys /proc/sys; exec "$@"', "sh")
 OWN_VMAC = (config.V3, ("use_vmac",))
 ADDRESS_VMAC = (config.PROTOCOLS[2], ("use_vmac_addr", config.block("virtual_ipaddress_excluded", f"{VIP}/24")))
 
