@@ -59,7 +59,10 @@ void InstanceDriver::apply(const RouterInput &input, Instant now) {
 }
 
 void InstanceDriver::pass_on(const Effect &effect, Instant now) {
-  if (const auto *decision = std::get_if<Explain>(&effect)) track_reset(*decision, now);
+  if (const auto *decision = std::get_if<Explain>(&effect)) {
+    if (decision->why == Why::awaiting_successor) on_resigning();
+    track_reset(*decision, now);
+  }
   on_effect(effect);
 }
 
@@ -273,7 +276,6 @@ void InstanceDriver::begin_switchover(const Switchover &switchover, Instant now)
   if (router_.state() == State::master && !router_.in_switchover())
     for (auto *member : group_members_of(*this)) {
       member->refusal_.reset();
-      member->on_resigning();
       if (member->router_.state() == State::master) member->reset_tracker_.on_switchover();
     }
   if (switchover.forced) refusal_.reset();
@@ -301,7 +303,6 @@ bool InstanceDriver::may_stop_gracefully(StopPolicy policy) const {
 
 void InstanceDriver::shut_down(StopPolicy policy, Instant now) {
   if (!may_stop_gracefully(policy)) return stop(Event::stop, now);
-  on_resigning();
   apply(input::StopGracefully{}, now);
 }
 

@@ -131,9 +131,9 @@ class InstanceDriver {
   // These are called before the Router receives the input.
   virtual void on_new_plan() {}
   virtual void on_new_health(const Health & /*before*/) {}
-  /// A master is about to resign, and will keep its VIPs for a moment.
-  virtual void on_resigning() {}
   virtual void on_hold_ending(const HeardAdvert & /*master*/) {}
+  /// Called when a master has decided to resign and to keep its VIPs until a successor advertises.
+  virtual void on_resigning() {}
   /// Called after an advert that differs from the one before: the CommandExecutor has to be polled.
   virtual void on_advert_changed() {}
   /// Called when the ResetTracker has changed, in the same call as the decision or the advert.

@@ -1,6 +1,7 @@
 """The sysctls that a VMAC needs stay as they are when udev or `sysctl --system` writes others."""
 
 import dataclasses
+import signal
 
 import pytest
 
@@ -88,29 +89,51 @@ def test_settings_that_an_operator_may_want_stay(node):
     assert read(node, "ipv4/conf/eth0/arp_ignore") == 2 and "fd00:7::1" in node.run("ip", "address")
 
 
+def start_patient_master(node, file, protocol, prefix=()):
+    """The master will wait for a successor for an interval of 30 s. Returns the directory of its VMAC's sysctls."""
+    node.start(file(protocol, node.number, 200), prefix=prefix)
+    node.wait_holds(VIP)
+    node.reload(file(dataclasses.replace(protocol, interval=30), node.number, 200))
+    node.lab.watch.until(lambda: node.lab.capture.adverts()[-1].interval == 30, 10, "the long interval")
+    return "ipv4/conf/" + node.run("ip", "-oneline", "address", "show", "to", VIP).split()[1]
+
+
+def assert_garps_are_not_answered(lab, node, settings, peer, peers_file):
+    """The peer takes over after a check of the sysctls, while the old master is too slow to remove its VIP."""
+    lab.watch.until(lambda: lab.capture.adverts()[-1].priority == 0, 10, "the resignation")
+    write(node, f"{settings}/rp_filter", 2)
+    wait_value(node, f"{settings}/rp_filter", 0)
+    node.daemon.freeze()
+    peer.start(peers_file)
+    lab.watch.until(lambda: len(lab.capture.announcements(VIP, node=peer.name)) >= 5, 10, "the successor's GARPs")
+    node.daemon.thaw()
+    node.wait_lacks(VIP)
+    assert not lab.capture.announcements(VIP, since=lab.capture.adverts(node=peer.name)[0].stamp, node=node.name)
+
+
 @pytest.mark.parametrize("protocol, lines, prefix", ((*OWN_VMAC, ()), (*OWN_VMAC, READ_ONLY), (*ADDRESS_VMAC, ())),
                          ids=("own", "container", "of-an-address"))
 def test_a_master_that_resigns_does_not_answer_the_garps_of_its_successor(lab, node, peer, protocol, lines, prefix):
     """An answer from the virtual MAC would lead the switches back to it. It needs accept_local."""
-    node.start(config.pair(protocol, node.number, 200, *lines), prefix=prefix)
-    node.wait_holds(VIP)
-    settings = "ipv4/conf/" + node.run("ip", "-oneline", "address", "show", "to", VIP).split()[1]
-    # The master waits for a successor for longer than an interval.
-    node.reload(config.pair(dataclasses.replace(protocol, interval=30), node.number, 200, *lines))
-    lab.watch.until(lambda: lab.capture.adverts()[-1].interval == 30, 10, "the long interval")
+    settings = start_patient_master(node, lambda *of_node: config.pair(*of_node, *lines), protocol, prefix)
     failover = Command(node, "failover", "--force")
-    lab.watch.until(lambda: lab.capture.adverts()[-1].priority == 0, 10, "the resignation")
-    write(node, f"{settings}/rp_filter", 2)
-    wait_value(node, f"{settings}/rp_filter", 0)
-
-    node.daemon.freeze()
-    peer.start(config.pair(protocol, peer.number, 100, *lines))
-    lab.watch.until(lambda: len(lab.capture.announcements(VIP, node=peer.name)) >= 5, 10, "the successor's GARPs")
-    node.daemon.thaw()
+    assert_garps_are_not_answered(lab, node, settings, peer, config.pair(protocol, peer.number, 100, *lines))
     assert failover.result()[0] == 0
-    assert not lab.capture.announcements(VIP, since=lab.capture.adverts(node=peer.name)[0].stamp, node=node.name)
     wait_value(node, f"{settings}/accept_local", 1)
     assert not node.daemon.logged("accept_local")
+
+
+@pytest.mark.parametrize("group", ("", config.block("vrrp_sync_group G", config.block("group", "VI_2", "VI_1"))),
+                         ids=("no-group", "sync-group"))
+def test_a_master_that_stops_does_not_answer_the_garps_of_its_successor(lab, node, peer, group):
+    def file(protocol, number, priority):
+        second = config.instance(f"priority {priority}", f"advert_int {protocol.interval}",
+                                 config.block("virtual_ipaddress", "10.9.0.101/24"), name="VI_2", vrid=52)
+        return config.whole("child_wait_time 60\n", group, config.pair_instance(protocol, number, priority, "use_vmac"), second)
+
+    settings = start_patient_master(node, file, config.V3)
+    node.daemon.signal(signal.SIGTERM)
+    assert_garps_are_not_answered(lab, node, settings, peer, file(config.V3, peer.number, 100))
 
 
 def test_the_daemon_does_not_fight_a_program_that_insists(node):
