@@ -168,7 +168,10 @@ void HealthCheck::reload(const ReloadReport &reload) {
   if (reload.delayed_by) warn(Kind::shortage, "the reload is delayed: " + *reload.delayed_by);
   for (const auto &script : reload.unused_scripts)
     warn(Kind::script_unusable, base::format("script {} is not used: {}", script.path, script.why));
-  if (reload.file_is_newer) warn(Kind::file_changed, "the configuration file is newer than what runs");
+  if (reload.undone)
+    warn(Kind::edit_undone, "the edit of the configuration was undone, and the last good copy runs");
+  else if (reload.file_is_newer)
+    warn(Kind::file_changed, "the configuration file is newer than what runs");
 }
 
 void HealthCheck::instance(const InstanceStatus &instance) {

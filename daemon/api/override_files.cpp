@@ -86,6 +86,11 @@ OverrideFiles override_files(const std::string &control_socket) {
   return {base + ".held", persistent + (base.starts_with('/') ? "" : "/") + base + ".maintenance"};
 }
 
+std::string previous_config_file(const std::string &control_socket) {
+  const auto maintenance = override_files(control_socket).maintenance;
+  return maintenance.substr(0, maintenance.rfind(maintenance_key)) + "previous";
+}
+
 OverrideFiles move_override_files(const std::string &former_socket, const std::string &control_socket) {
   const auto adopt = [](const std::string &former, const std::string &usual) {
     std::error_code error;

@@ -22,6 +22,8 @@ struct OverrideFiles {
 /// Returns /run/keepalived/held and /var/lib/keepalived/maintenance. A daemon with its own sockets has NAME.held next
 /// to them, and NAME.maintenance at the same path below /var/lib/keepalived.
 OverrideFiles override_files(const std::string &control_socket);
+/// Returns /var/lib/keepalived/previous, or NAME.previous beside NAME.maintenance; see config/previous_config.hpp.
+std::string previous_config_file(const std::string &control_socket);
 /// Moves the files that an earlier release has named after `former_socket`, and returns where they are afterwards.
 OverrideFiles move_override_files(const std::string &former_socket, const std::string &control_socket);
 /// Like override_files(), for a caller that is about to use the files. Earlier releases had other sockets and files for

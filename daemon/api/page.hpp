@@ -139,9 +139,11 @@ struct ReloadReport {
   std::vector<UnusedScript> unused_scripts{};
   /// The number of errors in the running configuration, however it was loaded.
   Omittable<std::uint64_t> errors{};
+  /// True if the files have an edit that was undone, so that a start runs the last good copy too.
+  Omittable<bool> undone{};
 };
 BOOST_DESCRIBE_STRUCT(ReloadReport, (),
-                      (ok, at, succeeded_at, file_is_newer, skipped_errors, delayed_by, unused_scripts, errors))
+                      (ok, at, succeeded_at, file_is_newer, skipped_errors, delayed_by, unused_scripts, errors, undone))
 
 struct DaemonReport {
   std::optional<std::string> version{};

@@ -44,10 +44,12 @@ struct InstancePreview {
   record::Omittable<double> down_interval{};
   /// Unless it keeps its peers: its unicast peers after the reload, and the addresses at which they can reach it.
   std::vector<base::IpAddress> peers{}, own_addresses{};
+  /// For an added instance: the seconds after which it becomes master if it receives no adverts.
+  record::Omittable<double> election{};
 };
 BOOST_DESCRIBE_STRUCT(InstancePreview, (),
                       (name, change, was, priority, preempts, new_addresses, lost_addresses, settings, scripts,
-                       replaces, keeps_peers, lost_peers, down_interval, peers, own_addresses))
+                       replaces, keeps_peers, lost_peers, down_interval, peers, own_addresses, election))
 
 struct ServerPreview {
   std::string server{};
@@ -95,6 +97,16 @@ struct ChangedChecks {
 };
 BOOST_DESCRIBE_STRUCT(ChangedChecks, (), (trackers, servers))
 
+/// An address of a virtual server.
+struct BalancedAddress {
+  std::string service{};
+  /// It is empty for a firewall mark, which may stand for any address.
+  std::optional<base::IpAddress> address{};
+
+  auto operator<=>(const BalancedAddress &) const = default;
+};
+BOOST_DESCRIBE_STRUCT(BalancedAddress, (), (service, address))
+
 struct ReloadPreview {
   /// Whether the reload would be accepted. If not, `why` has the reason and `changes` is empty.
   bool ok = false;
@@ -117,9 +129,17 @@ struct ReloadPreview {
   std::vector<std::string> new_scripts{};
   /// A daemon of an earlier release sends no such key, and its status does not tell which verdicts are unsettled.
   record::Omittable<ChangedChecks> checks{};
+  /// The warnings of --check that the running configuration does not have, one line each.
+  std::vector<std::string> new_warnings{};
+  /// Whether a script or a FIFO learns that an instance has become master, and so may start a service.
+  bool notifies = false;
+  /// The addresses of the virtual servers before and after the reload.
+  std::vector<BalancedAddress> balanced{};
+  /// The daemon can undo a reload (reload_trial.hpp). A daemon of an earlier release sends no such key.
+  bool can_undo = false;
 };
 BOOST_DESCRIBE_STRUCT(ReloadPreview, (),
                       (ok, file, why, findings, changes, instances, services, settings, instance_count, service_count,
-                       faults, faults_unknown, new_scripts, checks))
+                       faults, faults_unknown, new_scripts, checks, new_warnings, notifies, balanced, can_undo))
 
 }  // namespace sempervivum::daemon

@@ -34,7 +34,7 @@ BOOST_DEFINE_ENUM_CLASS(ProblemKind, other, process_hangs, waiting, reload_refus
                         script_delayed, notify_failed, no_vip, vips_differ, vip_blocked, stray_vip, vrid_in_use,
                         script_overtaken, nothing_runs, feature_missing, fifo_refused, service_missing, server_missing,
                         not_checked, flapping, fetch_failed, source_missing, ssl_file, no_master, role_check_unknown,
-                        link_down, state_unreadable, two_primaries, file_ignored, no_preemption)
+                        link_down, state_unreadable, two_primaries, file_ignored, no_preemption, edit_undone)
 
 /// The described members are JSON keys.
 struct Problem {

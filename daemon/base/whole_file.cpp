@@ -69,7 +69,6 @@ SystemResult<void> replace_file(const std::string &path, std::string_view text, 
 }
 
 SystemResult<std::string> read_file(const std::string &path) {
-  constexpr std::size_t max_size = std::size_t{32} << 20U;
   constexpr int flags = O_RDONLY | O_CLOEXEC | O_NOCTTY;
   UniqueFd file{open(path.c_str(), flags | O_NONBLOCK)};
   // A regular file fails in this way while another process has a lease on it, which the kernel ends after a while.
@@ -80,7 +79,7 @@ SystemResult<std::string> read_file(const std::string &path) {
     const auto size = read(file.number(), buffer.data(), buffer.size());
     if (size == 0) return text;
     if (size < 0) break;
-    if (text.size() >= max_size) return std::unexpected(SystemError{EFBIG, "read " + path});
+    if (text.size() >= max_file_size) return std::unexpected(SystemError{EFBIG, "read " + path});
     text.append(buffer.data(), static_cast<std::size_t>(size));
   }
   return std::unexpected(SystemError{errno, "read " + path});

@@ -51,8 +51,10 @@ void discard_file(const std::string &path);
 /// a failure leaves it in place. The old file has to pass check_replaceable().
 SystemResult<void> replace_file(const std::string &path, std::string_view text, const FileReplacement &how);
 
+inline constexpr std::size_t max_file_size = std::size_t{32} << 20U;
+
 /// Reads a file of the host or of the daemon's state. A misplaced file must not stall the caller or exhaust its memory,
-/// so this does not wait for the writer of a FIFO, and fails with EFBIG beyond 32 MiB.
+/// so this does not wait for the writer of a FIFO, and fails with EFBIG beyond max_file_size.
 SystemResult<std::string> read_file(const std::string &path);
 
 /// Like read_file(), but a file that does not exist is empty.

@@ -16,6 +16,7 @@
 #include "daemon/api/override_files.hpp"
 #include "daemon/api/preview.hpp"
 #include "daemon/api/recording_json.hpp"
+#include "daemon/api/reload_trial.hpp"
 #include "daemon/api/script_trial.hpp"
 #include "daemon/children/link_json.hpp"
 #include "daemon/children/vrrp_commands.hpp"
@@ -258,6 +259,10 @@ void VrrpProcess::execute(const ControlCommand &command, const ReplyCallback &an
   if (command.path == running_results_path) return answer(json_reply(record::to_json(engine_->running_results())));
   if (command.path == script_trial_path)
     return trials_.begin(command, engine_->tracked_scripts(), engine_->script_monitor(), answer);
+  if (command.path == announce_path) {
+    engine_->announce(command.body);
+    return answer({});
+  }
   const auto read = parse_vrrp_command(command);
   if (!read) return answer({400, read.error() + "\n"});
   const auto unknown = engine_->unknown(*read);

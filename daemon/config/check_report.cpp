@@ -39,6 +39,7 @@ bool wants_colours() {
 
 /// Returns a document for each configuration, unless the style merges them.
 std::string findings_text(std::span<const parser::SourceFindings> all, const Options &options) {
+  if (options.style == Style::json_merged) return parser::render_json(all);
   if (options.style == Style::sarif_merged) return parser::render_sarif(all, SEMPERVIVUM_VERSION);
   std::string text;
   for (const auto &[findings, source] : all)

@@ -198,6 +198,43 @@ std::optional<std::string> find_lost_file(std::string_view running, const parser
   return *unread + ", while a new include line matches nothing";
 }
 
+/// Looks up what the configuration needs on this host, and sets `loaded.configuration`.
+void build_configuration(parser::Loaded parsed, const std::optional<ResolvedNames> &earlier,
+                         LoadedConfiguration &loaded) {
+  const ThisSystem system;
+  ScriptSecurity security{system, parsed.config.global};
+  auto survey = resolve_commands(parsed.config, security);
+  auto names = resolve_local_names(parsed.config, security, earlier, survey.lines);
+  for (auto &line : survey.lines) loaded.lines.push_back({base::Severity::warning, std::move(line)});
+  if (parsed.config.global.files.config_save_dir) loaded.text = consolidated(parsed.source);
+  HostFiles host_files{std::move(parsed.key_files), read_route_names(parsed.config)};
+  auto snapshot = snapshot_of(parsed.source.serialise(), survey.resolved, names, host_files);
+  loaded.configuration = std::make_shared<Configuration>(Configuration{std::move(parsed.config),
+                                                                       std::move(survey.resolved),
+                                                                       std::move(names),
+                                                                       {},
+                                                                       {},
+                                                                       std::move(snapshot),
+                                                                       error_messages_of(parsed.diagnostics)});
+  loaded.configuration->unused_scripts = std::move(survey.unused);
+  loaded.configuration->files = std::move(host_files);
+  loaded.configuration->has_failed_test = loaded.fails_test;
+  loaded.configuration->digest = digest_of(parsed.source);
+}
+
+/// Scripts and users are looked up by calls that report a shortage as "not found", so the host is probed before and
+/// after.
+template <class Load>
+LoadedConfiguration unless_short(const Load &load) {
+  LoadedConfiguration loaded;
+  auto probe = base::probe_for_shortage();
+  if (probe) {
+    loaded = load();
+    probe = base::probe_for_shortage();
+  }
+  return probe ? std::move(loaded) : LoadedConfiguration{.shortage = probe.error().message()};
+}
+
 LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles &files,
                                        const std::optional<ResolvedNames> &earlier, const Configuration *running,
                                        ReloadRule rule) {
@@ -222,25 +259,7 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
   if (running != nullptr) find_losses_in_text(*running, parsed, loaded);
   if (const auto file = running != nullptr ? find_lost_file(source_of(*running), parsed, files) : std::nullopt)
     loaded.silent_loss = "would lose the statements of " + *file;
-  const ThisSystem system;
-  ScriptSecurity security{system, parsed.config.global};
-  auto survey = resolve_commands(parsed.config, security);
-  auto names = resolve_local_names(parsed.config, security, earlier, survey.lines);
-  for (auto &line : survey.lines) loaded.lines.push_back({base::Severity::warning, std::move(line)});
-  if (parsed.config.global.files.config_save_dir) loaded.text = consolidated(parsed.source);
-  HostFiles host_files{std::move(parsed.key_files), read_route_names(parsed.config)};
-  auto snapshot = snapshot_of(parsed.source.serialise(), survey.resolved, names, host_files);
-  loaded.configuration = std::make_shared<Configuration>(Configuration{std::move(parsed.config),
-                                                                       std::move(survey.resolved),
-                                                                       std::move(names),
-                                                                       {},
-                                                                       {},
-                                                                       std::move(snapshot),
-                                                                       error_messages_of(parsed.diagnostics)});
-  loaded.configuration->unused_scripts = std::move(survey.unused);
-  loaded.configuration->files = std::move(host_files);
-  loaded.configuration->has_failed_test = loaded.fails_test;
-  loaded.configuration->digest = digest_of(parsed.source);
+  build_configuration(std::move(parsed), earlier, loaded);
   loaded.configuration->random_seed = reading.built_ins.random_seed;
   if (running == nullptr || rule != ReloadRule::strict) return loaded;
   if (const auto lost = find_lost_check(*running, *loaded.configuration, options))
@@ -255,22 +274,23 @@ std::string_view source_of(const Configuration &configuration) {
   return ByteReader{configuration.snapshot}.read(source) ? source : std::string_view{};
 }
 
-// Scripts and users are looked up by calls that report a shortage as "not found", so the host is probed before and
-// after.
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier,
                                        const Configuration *running, ReloadRule rule) {
-  LoadedConfiguration loaded;
-  parser::DiskFiles files;
-  auto probe = base::probe_for_shortage();
-  if (probe) {
-    loaded = read_configuration(options, files, earlier, running, rule);
+  return unless_short([&] {
+    parser::DiskFiles files;
+    auto loaded = read_configuration(options, files, earlier, running, rule);
+    if (files.shortage()) return LoadedConfiguration{.shortage = files.shortage()->message()};
     if (running != nullptr && rule == ReloadRule::strict && loaded.configuration) find_errors_on_host(*running, loaded);
-    probe = base::probe_for_shortage();
-  }
-  if (probe && !files.shortage()) return loaded;
-  LoadedConfiguration postponed;
-  postponed.shortage = (probe ? *files.shortage() : probe.error()).message();
-  return postponed;
+    return loaded;
+  });
+}
+
+LoadedConfiguration load_configuration(parser::Loaded parsed, const std::optional<ResolvedNames> &earlier) {
+  return unless_short([&] {
+    LoadedConfiguration loaded;
+    build_configuration(std::move(parsed), earlier, loaded);
+    return loaded;
+  });
 }
 
 base::SystemResult<std::vector<std::string>> read_host_files_again(Configuration &configuration) {
@@ -280,7 +300,9 @@ base::SystemResult<std::vector<std::string>> read_host_files_again(Configuration
   ScriptSecurity security{system, config.global};
   auto survey = resolve_commands(config, security);
   parser::DiskFiles files;
-  HostFiles host_files{parser::read_key_files(config, files), read_route_names(config)};
+  // The key files may be a part of the edit that was undone.
+  auto keys = configuration.undone_files ? configuration.files.keys : parser::read_key_files(config, files);
+  HostFiles host_files{std::move(keys), read_route_names(config)};
   if (files.shortage()) return std::unexpected(*files.shortage());
   if (const auto probe = base::probe_for_shortage(); !probe) return std::unexpected(probe.error());
   auto lines = script_changes(configuration.unused_scripts, survey.unused);
@@ -369,6 +391,7 @@ std::size_t count_new_errors(std::vector<std::string> before, std::vector<std::s
 
 std::optional<ReloadRefusal> reason_to_refuse(const Configuration &running, const LoadedConfiguration &loaded,
                                               ReloadRule rule) {
+  if (rule == ReloadRule::undo && loaded.configuration) return std::nullopt;
   const auto refusal = [](const std::string &cause, std::string_view rest) {
     return ReloadRefusal{base::format("{}{}{}", reload_refusal_prefix, cause, rest), cause};
   };

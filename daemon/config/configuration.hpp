@@ -50,6 +50,9 @@ struct Configuration {
   bool has_failed_test = false;
   /// The child starts after a crash, or because a reload or a handover adds it. It is filled in like `sessions`.
   bool joins_running_daemon = false;
+  /// It runs in place of the files that have this digest, whose edit was undone (previous_config.hpp). Only the parent
+  /// knows that.
+  std::optional<std::uint64_t> undone_files{};
 };
 
 /// What makes a reload fail. Each rule refuses less than the one before.
@@ -62,6 +65,8 @@ enum class ReloadRule : std::uint8_t {
   /// Only errors that would remove something that runs. A program that sends SIGHUP never learns of a refusal, so all
   /// its later changes would be lost too.
   tolerant,
+  /// Nothing that can run. This is for an undo, whose configuration has run before.
+  undo,
 };
 
 struct ConfigurationLine {
@@ -71,15 +76,15 @@ struct ConfigurationLine {
 
 struct LoadedConfiguration {
   /// Null if no part of the configuration can run.
-  std::shared_ptr<Configuration> configuration;
+  std::shared_ptr<Configuration> configuration{};
   /// The text with includes, parameters and repetitions expanded. It is set only with config_save_dir.
-  std::string text;
+  std::string text{};
   /// The messages to log, in order and in keepalived's wording.
-  std::vector<ConfigurationLine> lines;
+  std::vector<ConfigurationLine> lines{};
   /// The daemon's exit status if `configuration` is null.
   int exit_status = 0;
   /// Describes what the errors would remove from the running configuration. It is empty if nothing would be lost.
-  std::string loss;
+  std::string loss{};
   /// Names a shortage of the host that may have hidden files, scripts or users. Nothing else is set then, and the
   /// caller must read again later.
   std::string shortage{};
@@ -95,6 +100,8 @@ struct LoadedConfiguration {
   /// The first findings that prevent a start, in the words of --check, and whether one has a place in a file.
   std::vector<std::string> fatal_findings{};
   bool has_fatal_statement = false;
+  /// Why a trial or an undo has no configuration. Nothing else is set then.
+  std::string failure{};
 };
 
 /// Returns the input for parser::load_snapshot(), which contains secrets. It is empty if the snapshot is damaged.
@@ -104,6 +111,9 @@ std::string_view source_of(const Configuration &configuration);
 /// In a reload, `running` is the configuration to be replaced.
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier = {},
                                        const Configuration *running = nullptr, ReloadRule rule = ReloadRule::tolerant);
+
+/// Checks the scripts of a configuration that has been parsed already, and reads the names of its routes.
+LoadedConfiguration load_configuration(parser::Loaded parsed, const std::optional<ResolvedNames> &earlier);
 
 /// Returns the 32-bit FNV-1a hash of the words and line ends of a source.
 std::uint32_t digest_of(const parser::Source &source);

@@ -18,7 +18,7 @@ struct HostFiles {
   parser::KeyFiles keys;
   netlink::IprouteNames route_names;
 
-  /// The bytes contain the keys, so they must not be written to a disk or a log.
+  /// The bytes contain the keys, so they must not be logged.
   std::string serialise() const;
   /// Returns nothing if the bytes are damaged.
   static std::optional<HostFiles> deserialise(std::string_view bytes);

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cstdint>
 
+#include "base/escape.hpp"
 #include "base/format.hpp"
 #include "base/text.hpp"
 #include "daemon/ctl/check/actions.hpp"
@@ -12,6 +13,8 @@
 #include "daemon/ctl/doctor/actions.hpp"
 #include "daemon/ctl/help.hpp"
 #include "daemon/ctl/hosts/actions.hpp"
+#include "daemon/ctl/node/actions.hpp"
+#include "daemon/ctl/node/request.hpp"
 #include "daemon/ctl/query/actions.hpp"
 #include "daemon/ctl/report/actions.hpp"
 #include "daemon/ctl/simulate/actions.hpp"
@@ -67,6 +70,9 @@ constexpr std::array command_table{
 };
 
 static_assert(std::ranges::equal(command_table, command_names, {}, &Command::name));
+
+/// This is the other end of the commands with --hosts. It is no command for users, so the help does not list it.
+constexpr Command node_request{Group::other, node_request_path, "", 0, 0, "", answer_node_request, ""};
 
 /// The handler of an option that sets a flag.
 template <auto Member>
@@ -149,7 +155,7 @@ constexpr std::array option_table{
            "a path"},
     Option{'H', "hosts", required, "HOST,...",
            "show, status, health, events, check, doctor: query these nodes by ssh and compare them; "
-           "reload: reload these nodes in a safe order",
+           "reload: reload these nodes in a safe order, and undo the edit if it does harm",
            choose_hosts},
     Option{'l', "listen", required, "[ADDRESS:]PORT",
            "metrics: serve them here, with a status page, /livez, /readyz and /master/NAME",
@@ -170,7 +176,7 @@ constexpr std::array option_table{
            choose_wait},
     Option{'N', "dry-run", none, "", "reload: show what would change, and change nothing", set<&Invocation::dry_run>},
     Option{'F', "force", none, "",
-           "reload: skip wrong lines, as SIGHUP does, or with --hosts apply an edit that no order makes safe; "
+           "reload: skip wrong lines, as SIGHUP does, or with --hosts apply the edit without a trial; "
            "failover, maintenance: even if no peer takes over; "
            "server: even if the quorum is lost or clients are refused",
            set<&Invocation::force>},
@@ -211,9 +217,23 @@ std::string refused_with_hosts(const Command &command, const Invocation &invocat
   return invocation.follow && command.takes('f') ? base::format("{} --follow", command.name) : "";
 }
 
+/// Returns the command line that runs the command on one host. The remote shell reads each word once more.
+std::string ssh_advice(const Command &command, const std::string &host, std::span<const std::string> arguments,
+                       std::span<const base::GivenOption> options) {
+  const auto twice = [](std::string_view word) { return base::for_shell(base::for_shell(word)); };
+  const bool needs_sudo = command.help.contains("requires root") && host.contains('@') && !host.starts_with("root@");
+  auto line = base::format("ssh {}{} keepalivedctl {}", base::for_shell(host), needs_sudo ? " sudo" : "", command.name);
+  for (const auto &given : options)
+    if (const auto &option = option_table[given.row.value_or(0)]; option.letter != 'H')
+      line += base::format(" --{}{}", option.name, given.value.empty() ? "" : "=" + twice(given.value));
+  for (const auto &argument : arguments) line += " " + twice(argument);
+  return line;
+}
+
 /// Selects the command and checks its arguments and options. `words` are the arguments that are not options.
-Parsed select_command(Invocation invocation, std::vector<std::string> words, std::span<const Option *const> given) {
+Parsed select_command(Invocation invocation, std::vector<std::string> words, std::span<const base::GivenOption> given) {
   if (words.empty()) words.emplace_back(command_table.front().name);
+  if (words.front() == node_request.name) return {.command = &node_request, .invocation = std::move(invocation)};
   const auto *command = std::ranges::find(command_table, words.front(), &Command::name);
   if (command == command_table.end()) return unknown_command(words.front());
   words.erase(words.begin());
@@ -223,11 +243,11 @@ Parsed select_command(Invocation invocation, std::vector<std::string> words, std
   if (words.size() > command->max_arguments)
     return usage_error(base::format("{} does not take '{}'", command->name, words[command->max_arguments]));
   if (const auto command_line = refused_with_hosts(*command, invocation, words); !command_line.empty())
-    return usage_error(base::format("{0} does not support --hosts; run: ssh {1} keepalivedctl {0}", command_line,
-                                    invocation.hosts[0]));
-  for (const auto *option : given)
-    if (!command->takes(option->letter))
-      return usage_error(base::format("{} does not take the option --{}", command->name, option->name));
+    return usage_error(base::format("{} does not support --hosts; run: {}", command_line,
+                                    ssh_advice(*command, invocation.hosts[0], words, given)));
+  for (const auto &one : given)
+    if (const auto &option = option_table[one.row.value_or(0)]; !command->takes(option.letter))
+      return usage_error(base::format("{} does not take the option --{}", command->name, option.name));
   invocation.arguments = std::move(words);
   return {.command = command, .invocation = std::move(invocation)};
 }
@@ -251,7 +271,6 @@ Parsed parse_words(std::span<char *const> argv) {
   auto line = base::read_command_line(argv, base::specs_of(option_table));
   const bool asks_about_command = !line.arguments.empty() && is_command(line.arguments.front());
   Invocation invocation;
-  std::vector<const Option *> given_options;
   for (const auto &given : line.options) {
     if (!given.row) return usage_error(base::format("there is no option {}", spelling(given.spelling)));
     if (given.lacks_value) return usage_error(base::format("{} needs a value", given.spelling));
@@ -261,9 +280,8 @@ Parsed parse_words(std::span<char *const> argv) {
     if (given.value.empty() && !option.expected_value.empty())
       return usage_error(base::format("--{} needs {}", option.name, option.expected_value));
     if (const auto mistake = option.apply(invocation, given.value); !mistake.empty()) return usage_error(mistake);
-    given_options.push_back(&option);
   }
-  return select_command(std::move(invocation), std::move(line.arguments), given_options);
+  return select_command(std::move(invocation), std::move(line.arguments), line.options);
 }
 
 }  // namespace

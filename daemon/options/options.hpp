@@ -38,7 +38,7 @@ enum class Action : unsigned char {
 };
 
 /// The output format of --check and --dump-config.
-enum class Style : unsigned char { text, json, sarif, sarif_merged };
+enum class Style : unsigned char { text, json, json_merged, sarif, sarif_merged };
 
 struct Options {
   Action action = Action::run;

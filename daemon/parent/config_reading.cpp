@@ -20,7 +20,7 @@ constexpr std::chrono::seconds reader_restart_time{5};
 std::string serialise_reading(const LoadedConfiguration &loaded) {
   ByteWriter out;
   out.put(loaded.shortage, loaded.exit_status, loaded.loss, loaded.silent_loss, loaded.first_new_error,
-          loaded.new_errors_on_host, loaded.fails_test, loaded.lines);
+          loaded.new_errors_on_host, loaded.fails_test, loaded.lines, loaded.failure);
   if (const auto &fresh = loaded.configuration)
     out.put(fresh->snapshot, fresh->errors, fresh->digest, fresh->random_seed, fresh->unused_scripts);
   return out.take();
@@ -33,8 +33,8 @@ std::optional<ConfigReading::Result> deserialise_reading(std::string_view bytes)
   std::vector<std::string> errors;
   ByteReader in{bytes};
   if (!in.read(loaded.shortage, loaded.exit_status, loaded.loss, loaded.silent_loss, loaded.first_new_error,
-               loaded.new_errors_on_host, loaded.fails_test, loaded.lines, snapshot, errors))
-    return loaded;
+               loaded.new_errors_on_host, loaded.fails_test, loaded.lines, loaded.failure, snapshot, errors))
+    return loaded.failure.empty() ? ConfigReading::Result{std::move(loaded)} : std::unexpected(loaded.failure);
   auto configuration = from_snapshot(std::move(snapshot));
   if (!configuration) return ConfigReading::Result{std::unexpected(std::move(configuration.error()))};
   loaded.configuration = std::move(*configuration);

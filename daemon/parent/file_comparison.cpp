@@ -6,6 +6,7 @@
 #include "base/format.hpp"
 #include "daemon/api/record.hpp"
 #include "daemon/config/default_config.hpp"
+#include "daemon/config/previous_config.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -23,8 +24,12 @@ void FileComparison::update(const Configuration &running) {
   if (reader_) return;
   if (compared_at_ && base::Clock::now() - *compared_at_ < comparison_lifetime) return done_();
   const auto compare = [&] {
-    return record::to_json(
-        Result{files_differ(options_, running).value_or(differs()), edited_files(options_, ignored_)});
+    Result result{files_differ(options_, running).value_or(differs()), edited_files(options_, ignored_)};
+    if (running.undone_files) {
+      const auto files = examine_files(options_, running);
+      result.is_undone = files ? files->digest == running.undone_files : is_undone();
+    }
+    return record::to_json(result);
   };
   auto begun = SideProcess::begin(io_, compare, comparison_timeout, [this](const std::optional<std::string> &text) {
     if (text) result_ = record::from_json<Result>(*text).value_or(result_);
@@ -38,6 +43,7 @@ void FileComparison::update(const Configuration &running) {
 
 void FileComparison::reset() {
   result_.differs = false;
+  result_.is_undone = false;
   compared_at_.reset();
   if (std::exchange(reader_, nullptr)) done_();
 }

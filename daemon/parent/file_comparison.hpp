@@ -33,6 +33,8 @@ class FileComparison {
 
   /// Returns the last result. It stays as it was if the files cannot be read in time.
   bool differs() const { return result_.differs; }
+  /// Returns whether the files are those whose edit was undone.
+  bool is_undone() const { return result_.is_undone; }
   /// Adds a warning for each ignored file that has been edited.
   void add_problems(std::vector<base::Problem> &problems) const;
 
@@ -40,7 +42,8 @@ class FileComparison {
   struct Result {
     bool differs = false;
     std::vector<std::string> edited_files{};
-    BOOST_DESCRIBE_CLASS(Result, (), (differs, edited_files), (), ())
+    bool is_undone = false;
+    BOOST_DESCRIBE_CLASS(Result, (), (differs, edited_files, is_undone), (), ())
   };
 
   boost::asio::io_context &io_;

@@ -55,7 +55,7 @@ std::optional<CommandReply> trial_refusal(const Configuration &running, const st
 
 OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, OperatorSockets sockets, base::Log log,
                          const Configurations &configurations, Children &children, const VipGuard &guard,
-                         Preview preview, std::function<void(ReloadRule)> request_reload)
+                         ReloadTrial &trial, Preview preview, std::function<void(ReloadRule)> request_reload)
     : io_{io},
       options_{options},
       sockets_{std::move(sockets)},
@@ -90,6 +90,22 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
   control_service_.serve("/v1/report", "Report", [this](const HttpRequest &, HttpServer::Respond respond) {
     report_writer_.request(children_[ChildKind::vrrp], std::move(respond));
   });
+  serve_trials(trial);
+}
+
+void OperatorApi::serve_trials(ReloadTrial &trial) {
+  const auto handle = [this, &trial](const HttpRequest &request, const HttpServer::Respond &respond) {
+    if (children_.is_stopping()) return respond({503, "keepalived is shutting down\n"});
+    // The command judges the status that it reads next.
+    status_service_.pass_on({ReportKind::outdated});
+    respond({200, record::to_json(trial.handle(read_request<ReloadTrialRequest>(request.body))), "application/json"});
+  };
+  control_service_.serve(std::string{reload_trial_path}, "", handle);
+  const auto announce = [this](const HttpRequest &request, const HttpServer::Respond &respond) {
+    commands_.submit(ChildKind::vrrp, command_channel(ChildKind::vrrp), {request.target, request.body, {}},
+                     [respond](const CommandReply &reply) { respond(to_http(reply)); });
+  };
+  control_service_.serve(std::string{announce_path}, "", announce);
 }
 
 void OperatorApi::open() {
@@ -238,6 +254,7 @@ void OperatorApi::send_own_status() {
                  .delayed_by = reload_delayed_by_,
                  .unused_scripts = configurations_.running().unused_scripts,
                  .errors = configurations_.running().errors.size()}};
+  if (files_.is_undone()) report.reload.undone = true;
   auto own_problems =
       unused_configuration(configurations_.running().config, options_, *report.daemon.config_file, built_in_features());
   auto loop = unready_starts_.problem(base::Clock::now());
@@ -301,6 +318,12 @@ void OperatorApi::on_reload_end(const ReloadResult &result, std::size_t skipped_
   add_event(EventKind::reload, {}, result.taken ? "reloaded" : "refused: " + result.cause);
   status_service_.pass_on({ReportKind::outdated});
   for (const auto &done : std::exchange(waiting_, {})) done(result);
+}
+
+void OperatorApi::on_undo(const std::string &text) {
+  files_.reset();
+  add_event(EventKind::reload, {}, text);
+  status_service_.pass_on({ReportKind::outdated});
 }
 
 void OperatorApi::add_event(EventKind kind, const std::string &name, const std::string &text) {

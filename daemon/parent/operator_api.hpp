@@ -24,6 +24,7 @@
 #include "daemon/parent/event_store.hpp"
 #include "daemon/parent/file_comparison.hpp"
 #include "daemon/parent/override_store.hpp"
+#include "daemon/parent/reload_trial.hpp"
 #include "daemon/parent/report_writer.hpp"
 #include "daemon/parent/status_service.hpp"
 #include "daemon/parent/vip_guard.hpp"
@@ -42,8 +43,8 @@ class OperatorApi {
                                             const vrrp::RunningResults &results)>;
 
   OperatorApi(boost::asio::io_context &io, const Options &options, OperatorSockets sockets, base::Log log,
-              const Configurations &configurations, Children &children, const VipGuard &guard, Preview preview,
-              std::function<void(ReloadRule)> request_reload);
+              const Configurations &configurations, Children &children, const VipGuard &guard, ReloadTrial &trial,
+              Preview preview, std::function<void(ReloadRule)> request_reload);
 
   void open();
   /// Ends the dry runs that are in progress, and records the stop.
@@ -55,6 +56,8 @@ class OperatorApi {
   void on_reload_begin();
   void on_reload_delayed(const std::string &cause) { reload_delayed_by_ = cause; }
   void on_reload_end(const ReloadResult &result, std::size_t skipped_errors);
+  /// Records the end of an undo.
+  void on_undo(const std::string &text);
   void add_event(EventKind kind, const std::string &name, const std::string &text);
   /// Sends a child the events that it does not have yet, for its successor in a handover.
   void pass_on_events(Child &child);
@@ -75,6 +78,7 @@ class OperatorApi {
     std::size_t skipped_errors = 0;
   };
 
+  void serve_trials(ReloadTrial &trial);
   void on_report_request(const ReportRequest &request);
   void on_report(Child &child, Report report);
   std::vector<Problem> problems_with(const Child &child) const;

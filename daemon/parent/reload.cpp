@@ -27,7 +27,10 @@ Reload::Reload(boost::asio::io_context &io, base::Log log, base::Log transcript,
       callbacks_{std::move(callbacks)},
       clock_{io, log, [this] { request(ReloadRule::tolerant); }},
       names_{io, log, [this] { distribute_names(); }},
-      reading_{io, [this, read = std::move(load)] { return read(configurations_.running(), rule_); },
+      reading_{io,
+               [this, read = std::move(load)] {
+                 return special_load_ ? special_load_(read) : read(configurations_.running(), rule_);
+               },
                [this](ConfigReading::Result loaded) { on_loaded(std::move(loaded)); },
                [this](const std::string &cause) { report_delay(cause); }},
       startup_errors_{configurations.running().errors} {}
@@ -40,14 +43,20 @@ void Reload::start() {
 
 void Reload::request(ReloadRule rule) {
   if (children_.is_stopping()) return;
-  if (!reading_.busy() && !configurations_.candidate) return begin(rule);
+  callbacks_.requested();
+  if (!is_busy()) return begin(rule);
   // A signal must not be lost because a stricter request shares its reload.
   queued_rule_ = std::max(queued_rule_.value_or(rule), rule);
   log_.info("Reload requested while one is in progress: queued");
 }
 
-void Reload::begin(ReloadRule rule) {
+void Reload::begin_special(ReloadRule rule, SpecialLoad load) {
+  if (!children_.is_stopping()) begin(rule, std::move(load));
+}
+
+void Reload::begin(ReloadRule rule, SpecialLoad load) {
   rule_ = rule;
+  special_load_ = std::move(load);
   failure_.reset();
   is_delay_reported_ = false;
   log_.info(messages::reloading);
@@ -63,7 +72,7 @@ void Reload::report_delay(const std::string &cause) {
 }
 
 void Reload::abandon() {
-  const bool was_pending = reading_.busy() || configurations_.candidate;
+  const bool was_pending = is_busy();
   reading_.abandon();
   queued_rule_.reset();
   if (!was_pending) return;
@@ -78,7 +87,8 @@ void Reload::record_failure(const std::string &cause) {
 
 void Reload::finish() {
   manager_.ready();
-  callbacks_.ended(failure_);
+  // The callback may begin an undo, which resets `failure_`.
+  callbacks_.ended(std::exchange(failure_, std::nullopt));
   if (const auto rule = std::exchange(queued_rule_, std::nullopt)) begin(*rule);
 }
 

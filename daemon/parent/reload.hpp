@@ -26,8 +26,12 @@ class Reload {
  public:
   /// Reads the configuration files. It is called in a side process.
   using Load = std::function<LoadedConfiguration(const Configuration &running, ReloadRule rule)>;
+  /// Takes the place of Load in one reload, and may call it.
+  using SpecialLoad = std::function<LoadedConfiguration(const Load &read_files)>;
 
   struct Callbacks {
+    /// An ordinary reload is about to begin, or to be queued.
+    std::function<void()> requested;
     std::function<void()> began;
     /// Is called once for a reload that a shortage delays.
     std::function<void(const std::string &cause)> delayed;
@@ -46,6 +50,9 @@ class Reload {
   /// Starts watching reload_time_file and resolving the host names of the configuration.
   void start();
   void request(ReloadRule rule);
+  /// Begins the reload of a trial or of its undo, unless the daemon stops. Must not be called while is_busy().
+  void begin_special(ReloadRule rule, SpecialLoad load);
+  bool is_busy() const { return reading_.busy() || configurations_.candidate; }
   /// Cancels the reload that is in progress or queued, because the daemon stops.
   void abandon();
 
@@ -60,7 +67,7 @@ class Reload {
   std::size_t skipped_errors() const { return count_new_errors(startup_errors_, configurations_.running().errors); }
 
  private:
-  void begin(ReloadRule rule);
+  void begin(ReloadRule rule, SpecialLoad load = {});
   void report_delay(const std::string &cause);
   void on_loaded(ConfigReading::Result loaded);
   void distribute();
@@ -86,6 +93,7 @@ class Reload {
   bool rolling_back_ = false;
   bool is_delay_reported_ = false;
   ReloadRule rule_ = ReloadRule::tolerant;
+  SpecialLoad special_load_;
   /// The rule of the queued reload, if there is one.
   std::optional<ReloadRule> queued_rule_;
   /// The errors of the configuration at startup.

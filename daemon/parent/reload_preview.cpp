@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <vector>
 
@@ -17,18 +18,20 @@
 #include "daemon/children/checkers_process.hpp"
 #include "daemon/children/vrrp_process.hpp"
 #include "daemon/config/configuration.hpp"
+#include "daemon/config/file_check.hpp"
 #include "daemon/config/host_facts.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/parent/changed_settings.hpp"
-#include "daemon/tools/check_command.hpp"
 #include "event/timers.hpp"
 #include "netlink/local_routes.hpp"
 #include "netlink/monitor.hpp"
 #include "parser/output/dump.hpp"
+#include "parser/output/render.hpp"
 #include "vrrp/engine/changed_trackers.hpp"
 #include "vrrp/engine/fault_preview.hpp"
 #include "vrrp/engine/reload_preview.hpp"
 #include "vrrp/kernel/nonlocal_bind.hpp"
+#include "vrrp/router/router.hpp"
 #include "vrrp/track/file_monitor.hpp"
 #include "vrrp/track/interface_facts.hpp"
 #include "vrrp/track/process_monitor.hpp"
@@ -61,6 +64,12 @@ base::Duration max_down_interval(const vrrp::InstancePlan &instance) {
   return interval * instance.router.down_timer_adverts + std::max<base::Duration>(interval, std::chrono::seconds{1});
 }
 
+base::Duration election_time_of(const vrrp::InstancePlan &instance) {
+  const auto &config = instance.router;
+  if (config.priority == base::owner_priority && !config.owner_starts_as_backup) return {};
+  return vrrp::Router{config, {}}.master_down_interval();
+}
+
 void add_endpoints(const vrrp::InstancePlan &instance, const ThisHost &host, InstancePreview &preview) {
   for (const auto &peer : instance.peers) preview.peers.push_back(peer.address);
   if (!instance.unicast()) return;
@@ -82,6 +91,7 @@ InstancePreview preview_of(const Dump &before, const Dump &after, const vrrp::In
                           .lost_peers = change.lost_peers};
   if (change.before != nullptr) preview.was = change.before->name;
   if (change.replaces != nullptr) preview.replaces = change.replaces->name;
+  if (change.before == nullptr) preview.election = base::in_seconds(election_time_of(known));
   const auto *previous = change.predecessor();
   if (previous == nullptr || change.after == nullptr) return preview;
   preview.down_interval = base::in_seconds(std::max(max_down_interval(*previous), max_down_interval(*change.after)));
@@ -197,12 +207,55 @@ void add_faults(const vrrp::Plan &before, const vrrp::Plan &after, const vrrp::R
     preview.faults_unknown = "cannot " + faults.error().message();
 }
 
+bool notifies_of_masters(const parser::Config &config) {
+  const auto has_script = [](const auto &block) { return block.notify.notify_master || block.notify.notify; };
+  return config.global.notify_fifo.path || config.global.vrrp_notify_fifo.path ||
+         std::ranges::any_of(config.instances, has_script) || std::ranges::any_of(config.sync_groups, has_script);
+}
+
+std::vector<BalancedAddress> balanced_addresses(const checkers::Plan &before, const checkers::Plan &after) {
+  std::set<BalancedAddress> all;
+  for (const auto *plan : {&before, &after})
+    for (const auto &service : plan->services)
+      for (const auto &entry : service.entries)
+        all.insert({service.name, entry.key.fwmark == 0 ? std::optional{entry.key.address} : std::nullopt});
+  return {all.begin(), all.end()};
+}
+
+/// A snapshot does not repeat the findings about includes, parameters and key files. Those are new if their line is.
+std::vector<std::string> new_warnings(const Configuration &running, const Configuration &fresh,
+                                      const parser::Loaded &files) {
+  if (files.diagnostics.count(parser::Severity::warning) == 0) return {};
+  const auto messages_of = [](const parser::Loaded &loaded) {
+    return loaded.diagnostics.findings() | std::views::transform(&parser::Finding::message) |
+           std::ranges::to<std::multiset<std::string>>();
+  };
+  const auto before = check_source(source_of(running));
+  auto old_messages = messages_of(before);
+  const auto repeatable = messages_of(check_source(source_of(fresh)));
+  const auto old_lines = before.source.lines() | std::views::transform(&parser::Source::Line::text) |
+                         std::ranges::to<std::set<std::string_view>>();
+  std::vector<std::string> lines;
+  for (const auto &finding : files.diagnostics.findings()) {
+    if (finding.implied || finding.severity != parser::Severity::warning) continue;
+    if (const auto old = old_messages.find(finding.message); old != old_messages.end()) {
+      old_messages.erase(old);
+      continue;
+    }
+    const bool has_old_line = finding.span.is_set() && old_lines.contains(files.source.lines()[finding.span.line].text);
+    if (repeatable.contains(finding.message) || !has_old_line)
+      lines.push_back(parser::render_line(finding, files.source));
+  }
+  return lines;
+}
+
 void compare(const Configuration &running, const Configuration &fresh, const vrrp::RunningResults &results,
              ReloadPreview &preview) {
   const Dump before{running.config};
   const Dump after{fresh.config};
   const auto vrrp_before = VrrpProcess::plan(running);
   const auto vrrp_after = VrrpProcess::plan(fresh);
+  const auto checkers_before = checkers_plan(running);
   const auto checkers_after = checkers_plan(fresh);
   const ThisHost host;
   const auto is_own = [&host](const base::IpAddress &address) { return host.has_address(address); };
@@ -211,7 +264,7 @@ void compare(const Configuration &running, const Configuration &fresh, const vrr
   auto &checks = preview.checks.emplace();
   for (const auto &change : vrrp::changed_trackers(vrrp_before, vrrp_after))
     checks.trackers.push_back({change.kind, change.name, base::in_seconds(change.delay)});
-  for (const auto &change : checkers::preview_reload(checkers_plan(running), checkers_after)) {
+  for (const auto &change : checkers::preview_reload(checkers_before, checkers_after)) {
     preview.services.push_back(preview_of(before, after, change));
     for (const auto &server : change.rechecked) checks.servers.push_back({change.service, server});
   }
@@ -219,6 +272,8 @@ void compare(const Configuration &running, const Configuration &fresh, const vrr
   preview.changes = preview.instances.size() + preview.services.size() + preview.settings.size();
   preview.instance_count = vrrp_after.instances.size();
   preview.service_count = checkers_after.services.size();
+  preview.notifies = notifies_of_masters(fresh.config);
+  preview.balanced = balanced_addresses(checkers_before, checkers_after);
   if (vrrp_before != vrrp_after) add_faults(vrrp_before, vrrp_after, results, preview);
 }
 
@@ -231,8 +286,18 @@ std::string reload_preview(const Options &options, const Configuration &running,
   const auto loaded = load_configuration(chosen, {}, &running, rule);
   const auto refusal = reason_to_refuse(running, loaded, rule);
   const auto why = refusal ? refusal->line : missing_interface(running.config, loaded.configuration->config);
-  ReloadPreview preview{.ok = why.empty(), .file = chosen.config_file, .why = why, .findings = findings_of(chosen)};
-  if (preview.ok) compare(running, *loaded.configuration, results, preview);
+  parser::DiskFiles reader;
+  const auto files = check_file(chosen, CheckScope::this_host, reader);
+  ReloadPreview preview{.ok = why.empty(),
+                        .file = chosen.config_file,
+                        .why = why,
+                        .findings = parser::render(files.diagnostics, files.source),
+                        .can_undo = true};
+  if (preview.ok) {
+    compare(running, *loaded.configuration, results, preview);
+    if (loaded.configuration->digest != running.digest)
+      preview.new_warnings = new_warnings(running, *loaded.configuration, files);
+  }
   return record::to_json(preview);
 }
 

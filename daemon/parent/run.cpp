@@ -20,7 +20,9 @@
 #include "base/text.hpp"
 #include "daemon/api/override_files.hpp"
 #include "daemon/children/child_main.hpp"
+#include "daemon/children/vrrp_process.hpp"
 #include "daemon/config/configuration.hpp"
+#include "daemon/config/previous_config.hpp"
 #include "daemon/host/daemonise.hpp"
 #include "daemon/host/ipvs_access.hpp"
 #include "daemon/host/net_namespace.hpp"
@@ -175,6 +177,11 @@ class Parent {
     return status;
   }
 
+  void warn(const std::string &line) const {
+    log_.warning("{}", line);
+    report_.warn(line);
+  }
+
   int refuse_second_daemon() {
     log_.info(messages::already_running);
     report_.add_reason_for_terminal(messages::already_running);
@@ -207,7 +214,7 @@ class Parent {
       clean_up();
       return loaded.exit_status;
     }
-    return run_configured(loaded.configuration);
+    return run_configured(std::move(loaded.configuration));
   }
 
   /// Runs in a side process.
@@ -228,16 +235,40 @@ class Parent {
     vrrp::clean_up(log_, saved_settings_path(options_, {}), vrrp::firewall_table({}));
   }
 
-  ExitStatusOrChildRole run_configured(const std::shared_ptr<Configuration> &configuration) {
+  ExitStatusOrChildRole run_configured(std::shared_ptr<Configuration> configuration) {
     const auto &config = configuration->config;
     apply(config);
     if (const auto status = check_pid_options(config)) return *status;
     if (const auto status = become_only_daemon(config)) return *status;
     if (const auto status = enter_namespace(config)) return *status;
-    report_.on_detached(static_cast<bool>(config.global.startup_script));
+    if (!start_delay_.repeat_while_short([&] { return follow_undo(configuration); })) return exit_ok;
+    report_.on_detached(static_cast<bool>(configuration->config.global.startup_script));
     start_delay_.on_detached();
     if (!options_.foreground) detach_streams();
     return run_supervised(configuration);
+  }
+
+  /// Replaces the configuration by the last good copy, if the files are those of an edit that was undone. The edit may
+  /// have prepared the host for a change, such as a new name of an interface, with which only the files can start.
+  Shortage follow_undo(std::shared_ptr<Configuration> &configuration) {
+    const auto path = previous_config_file(control_socket_path(options_, configuration->config.process));
+    auto copy = previous_config_at_start(path, options_, *configuration);
+    if (!copy.shortage.empty()) return copy.shortage;
+    if (copy.configuration && needs_vrrp(copy.configuration->config, options_) &&
+        why_unrunnable(configuration->config).empty())
+      copy.failure = why_unrunnable(copy.configuration->config);
+    if (!copy.failure.empty()) {
+      warn(base::format("The last good copy is not used, and {} runs: {}", options_.config_file, copy.failure));
+    } else if (copy.configuration) {
+      warn(
+          base::format("The edit of {} was undone, so the last good copy runs. A reload applies the edit, and so does "
+                       "a start after the files have changed",
+                       options_.config_file));
+      for (const auto &line : copy.lines) log_.write(line.severity, "{}", line.text);
+      configuration = std::move(copy.configuration);
+      apply(configuration->config);
+    }
+    return std::nullopt;
   }
 
   /// With other daemons, -c or -p names the configuration. Returns the exit status if a process needs such a file.
@@ -251,8 +282,7 @@ class Parent {
       const auto line = base::format("Cannot {}. -p, -r, -c and -b name pid files, and -f names the configuration",
                                      checked.error().action);
       if (is_needed) return fail(exit_fatal, line);
-      log_.warning("{}", line);
-      report_.warn(line);
+      warn(line);
     }
     return std::nullopt;
   }

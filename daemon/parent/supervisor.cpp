@@ -19,6 +19,7 @@
 #include "base/line_limit.hpp"
 #include "base/shortage.hpp"
 #include "base/whole_file.hpp"
+#include "daemon/api/override_files.hpp"
 #include "daemon/children/checkers_clean_up.hpp"
 #include "daemon/children/vrrp_process.hpp"
 #include "daemon/dump/dump.hpp"
@@ -100,6 +101,13 @@ Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Lo
                 lease_.borrow()},
       guard_{io_, options, log, configurations_, children_[ChildKind::vrrp], lease_.borrow(), guard_callbacks()},
       reload_{io_, log, log_, manager, configurations_, children_, std::move(load), reload_callbacks()},
+      trial_{io_,
+             options,
+             previous_config_file(sockets.control.path),
+             log,
+             configurations_,
+             reload_,
+             [this](const std::string &text) { operators_.on_undo(text); }},
       operators_{io_,
                  options,
                  std::move(sockets),
@@ -107,6 +115,7 @@ Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Lo
                  configurations_,
                  children_,
                  guard_,
+                 trial_,
                  std::move(preview),
                  [this](ReloadRule rule) { reload_.request(rule); }},
       restarts_{restart_series_path(options, running().config.process), base::Clock::now()},
@@ -130,9 +139,12 @@ Reload::Callbacks Supervisor::reload_callbacks() {
     operators_.on_reload_begin();
   };
   const auto ended = [this](const std::optional<std::string> &failure) {
-    operators_.on_reload_end({!failure, transcript_.end(), failure.value_or("")}, reload_.skipped_errors());
+    const ReloadResult result{!failure, transcript_.end(), failure.value_or("")};
+    operators_.on_reload_end(result, reload_.skipped_errors());
+    if (!children_.is_stopping()) trial_.on_reload_end(result);
   };
-  return {.began = began,
+  return {.requested = [this] { trial_.on_ordinary_reload(); },
+          .began = began,
           .delayed = [this](const std::string &cause) { operators_.on_reload_delayed(cause); },
           .applying = [this] { recorder_.update(); },
           .settled = [this] { on_configuration_settled(); },

@@ -1,5 +1,5 @@
 /// The main loop of the parent process. It handles signals, decides what happens when a child dies, and connects
-/// Children, Reload, VipGuard and OperatorApi. No shortage of resources ends the loop.
+/// Children, Reload, ReloadTrial, VipGuard and OperatorApi. No shortage of resources ends the loop.
 ///
 /// Under a service manager, a child that does not answer for 30 s is killed and restarted. If the unit has a watchdog,
 /// its period applies instead, and the parent reports three times per period that it is alive.
@@ -26,6 +26,7 @@
 #include "daemon/parent/children.hpp"
 #include "daemon/parent/operator_api.hpp"
 #include "daemon/parent/reload.hpp"
+#include "daemon/parent/reload_trial.hpp"
 #include "daemon/parent/restart_series.hpp"
 #include "daemon/parent/service_record.hpp"
 #include "daemon/parent/stop_plan.hpp"
@@ -106,6 +107,7 @@ class Supervisor {
   Children children_;
   VipGuard guard_;
   Reload reload_;
+  ReloadTrial trial_;
   OperatorApi operators_;
   RestartSeries restarts_;
   boost::asio::steady_timer watchdog_timer_{io_};

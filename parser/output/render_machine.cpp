@@ -21,75 +21,78 @@ void write_cautions(JsonWriter &json, const Finding &finding) {
 
 class JsonFindings {
  public:
-  explicit JsonFindings(const Source &source) : source_{source} {}
-
-  std::string render(const Diagnostics &diagnostics) {
+  std::string render(std::span<const SourceFindings> all) {
     json_.begin_object().member("version", findings_version);
-    summary(diagnostics);
+    summary(all);
     json_.key("findings").begin_array();
-    for (const auto &finding : diagnostics.findings())
-      if (!finding.implied) one(finding);
+    for (const auto &[diagnostics, source] : all)
+      for (const auto &finding : diagnostics.findings())
+        if (!finding.implied) one(finding, source);
     json_.end_array().end_object();
     return json_.take();
   }
 
  private:
-  void summary(const Diagnostics &diagnostics) {
+  void summary(std::span<const SourceFindings> all) {
     json_.key("summary").begin_object();
-    json_.member("errors", static_cast<std::int64_t>(diagnostics.count(Severity::error)));
-    json_.member("warnings", static_cast<std::int64_t>(diagnostics.count(Severity::warning)));
-    json_.member("notes", static_cast<std::int64_t>(diagnostics.count(Severity::note)));
-    json_.member("not_shown", static_cast<std::int64_t>(diagnostics.dropped()));
+    const auto total = [&](std::string_view key, const auto &count) {
+      std::size_t sum = 0;
+      for (const auto &one : all) sum += count(one.diagnostics);
+      json_.member(key, static_cast<std::int64_t>(sum));
+    };
+    total("errors", [](const Diagnostics &one) { return one.count(Severity::error); });
+    total("warnings", [](const Diagnostics &one) { return one.count(Severity::warning); });
+    total("notes", [](const Diagnostics &one) { return one.count(Severity::note); });
+    total("not_shown", [](const Diagnostics &one) { return one.dropped(); });
     json_.end_object();
   }
 
-  void position(const Position &position) {
-    json_.member("file", source_.files()[position.file].name);
+  void position(const Position &position, const Source &source) {
+    json_.member("file", source.files()[position.file].name);
     json_.member("line", position.line).member("column", position.column);
   }
 
-  void one(const Finding &finding) {
-    const auto trace = source_.trace(finding.span);
+  void one(const Finding &finding, const Source &source) {
+    const auto trace = source.trace(finding.span);
     json_.begin_object().member("id", finding.kind().name).member("severity", to_string(finding.severity));
     if (!trace.empty()) {
-      position(trace.front().position);
+      position(trace.front().position, source);
       json_.member("length", finding.span.length);
     }
     json_.member("message", finding.message);
     if (const auto help = help_line(finding); !help.empty()) json_.member("help", help);
     if (cautions_of(finding) != no_cautions) write_cautions(json_, finding);
     if (!finding.meant.empty()) json_.member("suggestion", finding.meant);
-    related(finding);
-    write_trace(trace);
+    related(finding, source);
+    write_trace(trace, source);
     json_.end_object();
   }
 
-  void related(const Finding &finding) {
+  void related(const Finding &finding, const Source &source) {
     if (finding.related.empty()) return;
     json_.key("related").begin_array();
     for (const auto &other : finding.related) {
       json_.begin_object();
-      const auto trace = source_.trace(other.span);
-      if (!trace.empty()) position(trace.front().position);
+      const auto trace = source.trace(other.span);
+      if (!trace.empty()) position(trace.front().position, source);
       json_.member("message", other.message).end_object();
     }
     json_.end_array();
   }
 
-  void write_trace(const std::vector<TraceStep> &trace) {
+  void write_trace(const std::vector<TraceStep> &trace, const Source &source) {
     if (trace.size() < 2) return;
     json_.key("trace").begin_array();
     for (std::size_t i = 1; i < trace.size(); ++i) {
       const bool expanded = trace[i].kind == TraceStep::Kind::expanded_from;
       json_.begin_object().member("kind", expanded ? "expanded_from" : "included_from");
-      position(trace[i].position);
+      position(trace[i].position, source);
       if (expanded) json_.member("name", trace[i].name);
       json_.end_object();
     }
     json_.end_array();
   }
 
-  const Source &source_;
   JsonWriter json_;
 };
 
@@ -224,8 +227,10 @@ class Sarif {
 }  // namespace
 
 std::string render_json(const Diagnostics &diagnostics, const Source &source) {
-  return JsonFindings{source}.render(diagnostics);
+  return render_json(std::array{SourceFindings{diagnostics, source}});
 }
+
+std::string render_json(std::span<const SourceFindings> all) { return JsonFindings{}.render(all); }
 
 std::string render_sarif(const Diagnostics &diagnostics, const Source &source, std::string_view program_version) {
   return render_sarif(std::array{SourceFindings{diagnostics, source}}, program_version);

@@ -35,6 +35,9 @@ struct SourceFindings {
   const Source &source;
 };
 
+/// One document for the findings of several configurations.
+std::string render_json(std::span<const SourceFindings> all);
+
 /// One document with one run for the findings of several configurations.
 std::string render_sarif(std::span<const SourceFindings> all, std::string_view program_version);
 

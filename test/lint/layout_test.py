@@ -29,7 +29,7 @@ LAYERS = {
              "examination", "engine", "dump", "simulation"),
     "parser": ("findings", "grammar", "source", "model", "schema", "check", "", "cluster", "output"),
     "checkers": ("plan", "probes", "table", "service", "engine"),
-    "daemon/ctl": ("common", "query", "control", "check", "web", "report", "simulate", "doctor", "hosts", ""),
+    "daemon/ctl": ("common", "query", "control", "check", "web", "report", "simulate", "doctor", "node", "hosts", ""),
     "daemon": ("options", "log", "host", "api", "ipc", "dbus", "snmp", "scripts", "config", "notify", "dump", "fetch", "status",
                "ctl", "children", "tools", "parent", ""),
 }

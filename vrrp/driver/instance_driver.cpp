@@ -69,6 +69,7 @@ void InstanceDriver::pass_on(const Effect &effect, Instant now) {
 /// If the successor's advert has waited in the queue, a timer ends the switchover later, perhaps the timer of another
 /// member of the sync group. So the decision itself makes the reset due.
 void InstanceDriver::track_reset(const Explain &decision, Instant now) {
+  if (is_failback_ && decision.from == State::master && decision.to != State::master) reset_tracker_.on_switchover();
   if (!reset_tracker_.on_decision(decision, plan_.reset_connections)) return;
   if (decision.why == Why::switched_over && decision.sender && !refusal_)
     reset_tracker_.on_master_advert(*decision.sender, now);
@@ -149,7 +150,7 @@ void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Dur
   if (differs) peers_.record(advert, weights_of(plan_));
   if (router_.may_refuse_successor(now) && (missing_vip || distrusts_checks(advert)))
     refuse({advert, missing_vip}, now);
-  apply(input, now);
+  apply_advert(input, advert.sender, now);
   last_advert_ = advert;
   last_advert_at_ = now;
   if (differs && health_.doubt) apply(deferral(), now);
@@ -158,9 +159,22 @@ void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Dur
   if (std::exchange(watches_advert_, false) || differs) on_advert_changed();
 }
 
+/// A router that takes back what it has resigned ends a planned move, so the connections are reset as at its beginning.
+void InstanceDriver::apply_advert(const RouterInput &input, const base::IpAddress &sender, Instant now) {
+  if (!std::ranges::contains(absent_masters_, sender)) return apply(input, now);
+  for (auto *member : group_members_of(*this)) member->is_failback_ = true;
+  apply(input, now);
+  for (auto *member : group_members_of(*this)) member->is_failback_ = false;
+  if (router_.state() != State::master) std::erase(absent_masters_, sender);
+}
+
 /// With --fast-failover, the successor's first advert can overtake the second copy of a resignation. A third router
 /// must not take that copy for the end of the successor, whose answer to it may never come.
 void InstanceDriver::on_resignation(const HeardAdvert &advert, Instant now) {
+  constexpr std::size_t max_absent_masters = 8;
+  std::erase(absent_masters_, advert.sender);
+  if (absent_masters_.size() == max_absent_masters) absent_masters_.erase(absent_masters_.begin());
+  absent_masters_.push_back(advert.sender);
   const bool is_copy = std::exchange(last_resigned_, advert.sender) == advert.sender;
   const bool follows_successor =
       router_.state() == State::backup && last_advert_ && last_advert_->sender != advert.sender;

@@ -150,6 +150,7 @@ class InstanceDriver {
   bool distrusts_checks(const HeardAdvert &advert);
   void refuse(const Refusal &refusal, base::Instant now);
   void repeat_lost_resignation(base::Instant now);
+  void apply_advert(const RouterInput &input, const base::IpAddress &sender, base::Instant now);
   void pass_on(const Effect &effect, base::Instant now);
   void track_reset(const Explain &decision, base::Instant now);
 
@@ -166,6 +167,10 @@ class InstanceDriver {
   base::Instant last_advert_at_{};
   /// The sender of the last resignation.
   std::optional<base::IpAddress> last_resigned_;
+  /// The routers that have resigned, and have not been master since.
+  std::vector<base::IpAddress> absent_masters_;
+  /// The advert that is being applied, here or in the sync group, comes from one of them.
+  bool is_failback_ = false;
   /// When the last advert with the priority of a prompt came.
   base::Instant prompted_at_ = base::Instant::min();
   bool watches_advert_ = false;

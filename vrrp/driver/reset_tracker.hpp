@@ -32,7 +32,7 @@ class ResetTracker {
   /// The time that the successor gets to set and announce the VIPs, so that a client that reconnects reaches it.
   static constexpr std::chrono::milliseconds delay{20};
 
-  /// An operator has asked this master to give up its VIPs.
+  /// This master gives up its VIPs at an operator's request, or to the router that has resigned them.
   void on_switchover() { phase_ = Phase::switching_over; }
   /// These two return whether anything has changed.
   bool on_decision(const Explain &decision, ResetConnections mode);

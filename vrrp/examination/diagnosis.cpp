@@ -214,7 +214,7 @@ class Diagnoser {
   void check_listeners() {
     if (plan_.addresses.empty()) return;
     std::set<std::uint16_t> served{ssh_port};
-    for (const auto &vip : plan_.addresses) served.merge(open_ports(vip.address.address, seen_));
+    for (const auto &vip : plan_.addresses) served.merge(open_ports(vip.address.address, seen_.listeners));
     std::set<std::uint16_t> ports;
     IpAddress own;
     for (const auto &listener : seen_.listeners) {

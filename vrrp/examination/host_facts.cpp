@@ -129,18 +129,21 @@ HostRoute route_to(const base::IpAddress &address) {
   request.begin(RTM_GETROUTE, 0, header);
   request.put(RTA_DST, address.bytes());
   std::uint32_t link = 0;
-  bool is_local = false;
+  HostRoute found;
   ask_netlink(NETLINK_ROUTE, std::move(request), [&](const netlink::Message &message) {
     auto rest = message.payload;
     const auto route = netlink::take<rtmsg>(rest);
     if (message.type != RTM_NEWROUTE || !route) return;
-    is_local = route->rtm_type == RTN_LOCAL;
+    found.is_local = route->rtm_type == RTN_LOCAL;
     // A malformed route leaves the link unknown.
     std::ignore = netlink::for_each_attribute(rest, [&](const netlink::Attribute &attribute) {
+      if (attribute.type == RTA_GATEWAY || attribute.type == RTA_VIA) found.has_gateway = true;
+      if (attribute.type == RTA_PREFSRC) found.source = base::IpAddress{address.family(), attribute.value};
       return attribute.type == RTA_OIF ? netlink::read_into(attribute.value, link) : netlink::Parsed<void>{};
     });
   });
-  return {name_of_link(base::InterfaceIndex{link}), is_local};
+  found.link = name_of_link(base::InterfaceIndex{link});
+  return found;
 }
 
 std::vector<FilterChain> filter_chains(const std::string &own_table) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -29,6 +30,9 @@ struct HostRoute {
   std::string link{};
   /// The address belongs to this host.
   bool is_local = false;
+  bool has_gateway = false;
+  /// The source address of this host's connections to it.
+  std::optional<base::IpAddress> source{};
 };
 
 HostRoute route_to(const base::IpAddress &address);

@@ -208,14 +208,19 @@ unsigned sent_adverts(const ExaminedInstance &instance, const Observation &seen)
   return count;
 }
 
-std::set<std::uint16_t> open_ports(const base::IpAddress &address, const Observation &seen) {
+std::set<std::uint16_t> open_ports(const base::IpAddress &address, const std::set<TcpListener> &listeners) {
   std::set<std::uint16_t> ports;
   // A listener on :: accepts IPv4 too, unless it sets IPV6_V6ONLY.
-  for (const auto &[bound, port] : seen.listeners)
+  for (const auto &[bound, port] : listeners)
     if (bound == address || bound == base::IpAddress::any(address.family()) ||
         bound == base::IpAddress::any(base::Family::ipv6))
       ports.insert(port);
   return ports;
+}
+
+bool is_open_by_ipv6(const TcpListener &endpoint, const std::set<TcpListener> &listeners) {
+  return !listeners.contains(endpoint) &&
+         !listeners.contains({base::IpAddress::any(endpoint.address.family()), endpoint.port});
 }
 
 }  // namespace sempervivum::vrrp

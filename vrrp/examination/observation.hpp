@@ -240,6 +240,8 @@ bool has_same_vrid(const ExaminedInstance &instance, const SeenRouter &router);
 /// Returns how many adverts of the instance have left this host.
 unsigned sent_adverts(const ExaminedInstance &instance, const Observation &seen);
 /// Returns the TCP ports at which this host accepts connections to the address.
-std::set<std::uint16_t> open_ports(const base::IpAddress &address, const Observation &seen);
+std::set<std::uint16_t> open_ports(const base::IpAddress &address, const std::set<TcpListener> &listeners);
+/// Returns whether one of those ports is open only if its socket does not have IPV6_V6ONLY.
+bool is_open_by_ipv6(const TcpListener &endpoint, const std::set<TcpListener> &listeners);
 
 }  // namespace sempervivum::vrrp

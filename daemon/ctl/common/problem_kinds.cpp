@@ -88,6 +88,8 @@ constexpr auto rows = std::to_array<ProblemTraits>({
      "make the edit in the file that the daemon reads, or name the other file with -f and restart keepalived"},
     {no_preemption, as_line, own_text, by_level,
      "correct the check; if the service runs here, keepalivedctl failover on the master moves the VIPs"},
+    {edit_undone, as_line, own_text, by_level,
+     "correct the files or put the old ones back, and reload all nodes; any reload applies the files as they are"},
 });
 
 constexpr bool follows_the_enumerators() {

@@ -18,8 +18,6 @@ namespace {
 
 using base::Unsettled;
 
-/// A BFD session is down until it is established, which takes a few packets at one a second.
-constexpr double session_setup_time = 10;
 /// A list shows this many entries.
 constexpr std::size_t max_listed = 5;
 
@@ -28,7 +26,7 @@ CheckState tracker_state(const vrrp::TrackerStatus &tracker, double delay, doubl
   if (tracker.unsettled == Unsettled::contradicted) return *tracker.ok ? CheckState::failing : CheckState::recovering;
   if (tracker.cannot_run) return CheckState::not_run;
   if (!tracker.is_failing()) return CheckState::passed;
-  const bool may_come_up = tracker.kind == vrrp::TrackKind::bfd && elapsed < session_setup_time;
+  const bool may_come_up = tracker.kind == vrrp::TrackKind::bfd && elapsed < base::in_seconds(session_setup_time);
   return may_come_up ? CheckState::pending : CheckState::failed;
 }
 
@@ -97,8 +95,9 @@ class OutcomeBuilder {
     return outcome_.critical.size() > count;
   }
 
-  void add_critical(daemon::ProblemKind kind, std::string text) {
+  void add_critical(daemon::ProblemKind kind, std::string text, base::Omittable<std::string> subject = {}) {
     outcome_.critical.push_back({daemon::HealthLevel::critical, std::move(text), kind});
+    outcome_.critical.back().subject = std::move(subject);
   }
 
   const vrrp::InstanceStatus *former_instance(const vrrp::InstanceStatus &instance) const {
@@ -129,7 +128,8 @@ class OutcomeBuilder {
     if (add_new_problems(before, after)) return;
     if (fault != nullptr)
       return add_critical(daemon::ProblemKind::fault,
-                          base::format("{} cannot become master while {} fails", instance.name, fault->name));
+                          base::format("{} cannot become master while {} fails", instance.name, fault->name),
+                          {fault->name});
     // `health` reports this only for a master, and then the VIP is lost already.
     if (instance.without_vip == vrrp::WithoutVip::unexplained && former != nullptr && !former->without_vip)
       return add_critical(daemon::ProblemKind::no_vip, instance.name + " has no VIP configured");
@@ -191,8 +191,8 @@ std::vector<std::string> first_lines(std::vector<std::string> lines, std::string
 
 bool ReloadOutcome::has(CheckState state) const { return std::ranges::contains(checks, state, &CheckOutcome::state); }
 
-bool ReloadOutcome::is_settled() const {
-  return has_first_results() && !has(CheckState::failing) && !has(CheckState::recovering) && !has_waiting_instance;
+bool ReloadOutcome::has_verdicts() const {
+  return has_first_results() && !has(CheckState::failing) && !has(CheckState::recovering);
 }
 
 bool ReloadOutcome::has_failure() const {
@@ -209,6 +209,18 @@ std::vector<std::string> changed_adverts(const daemon::ReloadPreview &preview) {
   for (const auto &change : preview.instances)
     if (change.keeps_peers != true) names.push_back(change.name);
   return names;
+}
+
+std::vector<const daemon::InstancePreview *> instances_with_election(const daemon::ReloadPreview &preview) {
+  std::set<std::string_view> released;
+  for (const auto &change : preview.instances) released.insert_range(change.lost_addresses);
+  const auto is_released = [&](const std::string &address) { return released.contains(address); };
+  std::vector<const daemon::InstancePreview *> found;
+  for (const auto &change : preview.instances)
+    if (change.election > 0 &&
+        (change.replaces ? change.keeps_peers != true : std::ranges::any_of(change.new_addresses, is_released)))
+      found.push_back(&change);
+  return found;
 }
 
 std::string former_name(const daemon::InstancePreview &change) {

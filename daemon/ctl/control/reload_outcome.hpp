@@ -12,6 +12,9 @@
 
 namespace sempervivum::ctl {
 
+/// A BFD session is down until it is established, which takes a few packets at one a second.
+inline constexpr std::chrono::seconds session_setup_time{10};
+
 /// The names are JSON values. Of the states that a check has in several instances, the last in this list counts.
 ///
 ///   not_run     This host cannot run the check now, so it has no result.
@@ -35,7 +38,8 @@ BOOST_DESCRIBE_STRUCT(CheckOutcome, (), (name, state, why, kind))
 struct ReloadOutcome {
   std::vector<CheckOutcome> checks{};
   /// The critical problems that the node did not have before. A changed check that fails counts even if the instance
-  /// was in FAULT or in maintenance before, because it would do the same harm on the next node.
+  /// was in FAULT or in maintenance before, because it would do the same harm on the next node. Its name is
+  /// then the `subject`.
   std::vector<daemon::Problem> critical{};
   /// The critical problems that the node had before, and still has.
   std::vector<daemon::Problem> still_critical{};
@@ -46,8 +50,9 @@ struct ReloadOutcome {
 
   bool has(CheckState state) const;
   bool has_first_results() const { return !is_incomplete && !has(CheckState::pending); }
-  /// Returns whether each check has passed or has reached its verdict, and no instance waits.
-  bool is_settled() const;
+  /// Returns whether each check has passed or has reached its verdict.
+  bool has_verdicts() const;
+  bool is_settled() const { return has_verdicts() && !has_waiting_instance; }
   /// Returns whether a check fails or the node has become critical.
   bool has_failure() const;
 };
@@ -64,6 +69,10 @@ ReloadOutcome evaluate_reload(const PlannedReload &planned, const daemon::Change
 
 /// Returns the names of the instances whose adverts a peer with the old file rejects, or may not receive.
 std::vector<std::string> changed_adverts(const daemon::ReloadPreview &preview);
+
+/// Returns the added instances that take VIPs from others, and whose peers with the old file do not take them over. The
+/// VIPs are away until such an instance has won its first election.
+std::vector<const daemon::InstancePreview *> instances_with_election(const daemon::ReloadPreview &preview);
 
 /// Returns the name that an instance has before the reload; empty if it is new.
 std::string former_name(const daemon::InstancePreview &change);

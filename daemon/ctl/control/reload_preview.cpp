@@ -220,6 +220,12 @@ std::string preview_text(const daemon::ReloadPreview &preview, const daemon::Sta
                            : instance_lines(change, entering_fault.contains(change.name) ? in_fault : live);
     text += named_lines(change.name, lines, change.scripts);
   }
+  for (const auto *change : instances_with_election(preview))
+    if (!change->replaces || instances[*change->replaces].is_master())
+      text += named_lines(change->name,
+                          {base::format("begins as backup, and holds its VIPs after an election of {:.1f} s",
+                                        change->election.value_or(0))},
+                          {});
   for (const auto &change : preview.services)
     text += named_lines(change.service, service_lines(change, services[change.service]), change.scripts);
   for (const auto &setting : preview.settings) text += base::for_terminal(setting) + "\n";

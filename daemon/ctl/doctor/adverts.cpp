@@ -60,7 +60,8 @@ AdvertReport advert_report(const vrrp::ExaminedInstance &instance, bool is_exami
                       .sources = sources_of(instance, status),
                       .interval = base::in_seconds(plan.router.advert_interval),
                       .sent = vrrp::sent_adverts(instance, evidence.seen),
-                      .vip_answered = is_vip_answered(instance, evidence.seen)};
+                      .vip_answered = is_vip_answered(instance, evidence.seen),
+                      .has_source = instance.has_source};
   if (status != nullptr) report.state = status->state;
   report.in_maintenance = status != nullptr && status->is_in_maintenance();
   for (const auto *list : {&plan.addresses, &plan.excluded})

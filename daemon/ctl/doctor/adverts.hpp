@@ -35,12 +35,14 @@ struct AdvertReport {
   std::vector<base::IpAddress> heard{};
   /// Whether another host has answered ARP or neighbour discovery for a VIP; empty if no probe was sent.
   std::optional<bool> vip_answered{};
+  /// False if the host has lost the source address that the file names.
+  bool has_source = true;
 
   bool is_unicast() const { return !destinations.empty() && !destinations.front().is_multicast(); }
 };
 BOOST_DESCRIBE_STRUCT(AdvertReport, (),
                       (name, interface, vrid, vips, state, in_maintenance, has_vip, examined, sources, destinations,
-                       interval, sent, heard, vip_answered))
+                       interval, sent, heard, vip_answered, has_source))
 
 /// Pure.
 AdvertReport advert_report(const vrrp::ExaminedInstance &instance, bool is_examined, const Evidence &evidence);

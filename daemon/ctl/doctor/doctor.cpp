@@ -21,6 +21,7 @@
 #include "daemon/ctl/doctor/director_watch.hpp"
 #include "daemon/ctl/doctor/file.hpp"
 #include "daemon/ctl/doctor/report.hpp"
+#include "daemon/ctl/doctor/stray_traffic.hpp"
 #include "daemon/host/net_namespace.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "netlink/monitor.hpp"
@@ -52,6 +53,29 @@ base::Duration probe_interval(const vrrp::Plan &plan, const std::vector<vrrp::Ex
   return longest;
 }
 
+/// Asks for the routes to the unicast peers, and to an address beside each VIP.
+std::set<base::IpAddress> source_vips(const Evidence &evidence) {
+  std::set<base::IpAddress> found;
+  for (const auto &instance : evidence.instances) {
+    if (!instance.has_vip) continue;
+    std::vector<base::IpAddress> neighbours;
+    for (const auto &peer : instance.plan.peers) neighbours.push_back(peer.address);
+    for (const auto &probe : instance.probes) {
+      auto bytes = probe.address.bytes() | std::ranges::to<std::vector>();
+      bytes.back() ^= std::byte{1};
+      neighbours.emplace_back(probe.address.family(), bytes);
+    }
+    for (const auto &neighbour : neighbours) {
+      if (neighbour.is_link_local() || !evidence.is_in_own_subnet(neighbour)) continue;
+      const auto route = vrrp::route_to(neighbour);
+      if (!route.is_local && route.source &&
+          std::ranges::contains(instance.probes, *route.source, &vrrp::AddressProbe::address))
+        found.insert(*route.source);
+    }
+  }
+  return found;
+}
+
 /// Fills in the instances and what was seen of them. The error says why the host could not be examined.
 std::expected<void, std::string> examine_host(const parser::Config &config, Evidence &evidence) {
   const auto no_script = [](const parser::Command &, const std::optional<parser::Identity> &) {
@@ -80,6 +104,7 @@ std::expected<void, std::string> examine_host(const parser::Config &config, Evid
     if (one.state != parser::InitialState::master) evidence.with_state_backup.insert(one.name);
   const auto host = vrrp::host_addresses(monitor->link_cache(), own);
   evidence.host_addresses.append_range(host.ip | std::views::keys);
+  const StrayTrafficTap stray_traffic{instances};
   auto seen = vrrp::examine(instances, host, {}, {.interval = probe_interval(plan, instances)});
   if (!seen)
     return std::unexpected(seen.error().message() +
@@ -92,6 +117,8 @@ std::expected<void, std::string> examine_host(const parser::Config &config, Evid
   seen->chains = vrrp::filter_chains(plan.firewall.table);
   seen->listeners = vrrp::tcp_listeners();
   evidence.seen = std::move(*seen);
+  evidence.stray_traffic = stray_traffic.read();
+  evidence.source_vips = source_vips(evidence);
   return {};
 }
 

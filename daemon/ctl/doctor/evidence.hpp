@@ -1,6 +1,7 @@
 /// What `doctor` has collected about this host: the input of its report. Plain values.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -51,6 +52,18 @@ struct RestartLoop {
   bool goes_on = false;
 };
 
+/// The packets that one neighbour has sent to this host for a VIP which this host does not have.
+struct StrayTraffic {
+  std::string instance{};
+  base::IpAddress vip{};
+  base::HardwareAddress sender{};
+  /// The source address of the first packet.
+  base::IpAddress source{};
+  unsigned packets = 0;
+  /// This host routes such packets on.
+  bool is_forwarded = false;
+};
+
 struct Evidence {
   std::string file{};
   /// The file differs from what the daemon runs, and the daemon's configuration was examined.
@@ -69,6 +82,15 @@ struct Evidence {
   /// The networks of this host's addresses, except those of the VIPs.
   std::set<netlink::Prefix> subnets{};
   DirectorEvidence director{};
+  std::vector<StrayTraffic> stray_traffic{};
+  /// The VIPs that are the source of this host's connections to a subnet in which it has an address of its own.
+  std::set<base::IpAddress> source_vips{};
+
+  bool is_in_own_subnet(const base::IpAddress &address) const {
+    return std::ranges::any_of(subnets, [&](const netlink::Prefix &subnet) {
+      return base::same_prefix(address, subnet.address, subnet.length);
+    });
+  }
 };
 
 }  // namespace sempervivum::ctl

@@ -6,6 +6,7 @@
 #include "base/format.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/doctor/causes.hpp"
+#include "daemon/ctl/doctor/stray_traffic.hpp"
 #include "parser/findings/cautions.hpp"
 #include "vrrp/driver/plan_advert.hpp"
 
@@ -37,16 +38,40 @@ std::optional<DoctorNote> routed_vip_hint(const vrrp::ExaminedInstance &instance
   if (instance.plan.router.priority == base::owner_priority) return std::nullopt;
   for (const auto &probe : instance.probes) {
     const auto &vip = probe.address;
-    const auto has_vip = [&](const netlink::Prefix &subnet) {
-      return subnet.address.family() == vip.family() && netlink::network_address(vip, subnet.length) == subnet.address;
-    };
-    if (vip.is_link_local() || std::ranges::any_of(evidence.subnets, has_vip)) continue;
+    if (vip.is_link_local() || evidence.is_in_own_subnet(vip)) continue;
     return DoctorNote{instance.plan.name,
                       base::format("{} is in no subnet of this host's own addresses; clients that are not in its "
                                    "subnet on {} reach it only by a route",
                                    vip.to_string(), probe.link_name),
                       "vip-outside-subnets", true};
   }
+  return std::nullopt;
+}
+
+/// A router may want that.
+std::optional<DoctorNote> source_vip_hint(const vrrp::ExaminedInstance &instance, const Evidence &evidence) {
+  for (const auto &probe : instance.probes) {
+    if (!evidence.source_vips.contains(probe.address)) continue;
+    const auto *remedy = probe.address.family() == base::Family::ipv4
+                             ? "give the VIP the prefix length of the host's own address, or /32"
+                             : "write preferred_lft 0 after the VIP";
+    return DoctorNote{instance.plan.name,
+                      base::format("this host's own connections leave from {}, so a server that admits only the nodes' "
+                                   "addresses refuses them, and a failover breaks them; to prevent that, {}",
+                                   probe.address.to_string(), remedy),
+                      "sends-from-vip"};
+  }
+  return std::nullopt;
+}
+
+/// A host that routes passes the packets on to the master, unless its filter drops them.
+std::optional<DoctorNote> forwarded_stray_hint(const vrrp::ExaminedInstance &instance, const Evidence &evidence) {
+  for (const auto &traffic : evidence.stray_traffic)
+    if (traffic.is_forwarded && is_lasting(traffic, instance))
+      return DoctorNote{
+          instance.plan.name,
+          stray_traffic_text(traffic) + "; this host routes them on, which is normal if it is the sender's gateway",
+          stray_traffic_name, true};
   return std::nullopt;
 }
 
@@ -68,7 +93,8 @@ std::vector<DoctorNote> doctor_hints(const Evidence &evidence, std::span<const v
     if (unstarted && !diagnosis.has(vrrp::FindingKind::no_master))
       hints.push_back({instance.plan.name, "the daemon does not run it: " + *unstarted, "vrrp-not-started", true});
     if (!diagnosis.examined || std::ranges::any_of(diagnosis.findings, &vrrp::DoctorFinding::is_error)) continue;
-    for (const auto &hint : {unheard_peer_hint(instance, evidence), routed_vip_hint(instance, evidence)})
+    for (const auto &hint : {unheard_peer_hint(instance, evidence), routed_vip_hint(instance, evidence),
+                             source_vip_hint(instance, evidence), forwarded_stray_hint(instance, evidence)})
       if (hint) hints.push_back(*hint);
   }
   // One that may explain an outage must not be among those that are left out.

@@ -113,10 +113,8 @@ std::string port_list(const std::set<std::uint16_t> &ports) {
 
 /// Returns the ports that are open at an IPv4 address only if their sockets do not have IPV6_V6ONLY.
 std::set<std::uint16_t> ports_open_by_ipv6(const base::IpAddress &vip, const vrrp::Observation &seen) {
-  auto ports = vrrp::open_ports(vip, seen);
-  std::erase_if(ports, [&](std::uint16_t port) {
-    return seen.listeners.contains({vip, port}) || seen.listeners.contains({base::IpAddress::any(vip.family()), port});
-  });
+  auto ports = vrrp::open_ports(vip, seen.listeners);
+  std::erase_if(ports, [&](std::uint16_t port) { return !vrrp::is_open_by_ipv6({vip, port}, seen.listeners); });
   return ports;
 }
 
@@ -140,7 +138,7 @@ void describe_service(const Evidence &evidence, DoctorReport &report) {
     return report.not_examined.push_back("the service at the VIP, and the packet filter in front of it");
   const auto &plan = master->plan;
   const auto &vip = plan.addresses.back().address.address;
-  const auto ports = vrrp::open_ports(vip, evidence.seen);
+  const auto ports = vrrp::open_ports(vip, evidence.seen.listeners);
   // The plan was made without running any script, so it counts them as dropped.
   const bool is_tracked = is_balanced || !plan.dropped_trackers.empty() ||
                           !plan.trackers_of(vrrp::TrackKind::process).empty() ||

@@ -9,6 +9,7 @@
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/hosts/actions.hpp"
 #include "daemon/ctl/hosts/node_configs.hpp"
+#include "daemon/ctl/hosts/node_findings.hpp"
 #include "daemon/ctl/hosts/node_survey.hpp"
 
 namespace sempervivum::ctl {
@@ -33,30 +34,34 @@ std::string check_remarks(const SurveyedNode &node, const NodeConfig &config) {
   return lines;
 }
 
-/// Has each node look up its interfaces, users and scripts. A file with errors fails there for those already.
-int check_on_nodes(const std::vector<SurveyedNode> &nodes, const NodeConfigs &configs, const Invocation &invocation,
-                   std::string &remarks) {
-  const auto runs = run_on_some(nodes, file_timeout, [&](const SurveyedNode &node) {
+/// Has each node look up its interfaces, users and scripts, and adds its findings to those of its file.
+int check_on_nodes(const std::vector<SurveyedNode> &nodes, NodeConfigs &configs, const Invocation &invocation,
+                   RemoteShells &shells, std::string &remarks) {
+  const auto line_for = [&](const SurveyedNode &node) {
     const auto &config = configs.at(node.host.name);
-    if (!node.has_keepalivedctl || !config.failure.empty() || !config.loaded.valid()) return std::string{};
-    const auto command = ctl_command(node.host, invocation, "check");
+    if (!node.has_keepalivedctl || !config.failure.empty()) return std::string{};
+    const auto command = ctl_command(node.host, invocation, "check --json");
     return config.files.needs_root() ? as_root(command) : command;
-  });
+  };
+  const auto runs = run_on_some(nodes, file_timeout, line_for, shells);
   int status = exit_yes;
   for (const auto &[node, run] : std::views::zip(nodes, runs)) {
     if (!run) continue;
     const auto &name = node.host.name;
-    if (run->output.contains(base::format("[{}]", kind_of(parser::FindingId::hidden_script).name)))
-      remarks += base::format("{} has a script that only root can examine, which is not checked\n", name);
-    if (run->status == exit_yes) continue;
-    if (run->status == exit_no && !run->output.empty()) {
-      remarks += base::format("the file does not fit its host; keepalivedctl check on {} says:\n{}", name, run->output);
-      status = exit_no;
-    } else {
+    const auto found =
+        run->status == exit_yes || run->status == exit_no ? record::from_json<NodeFindings>(run->json()) : std::nullopt;
+    if (!found) {
       remarks +=
           base::format("{} has not looked up its interfaces, users and scripts: {}\n", name, run->failure_reason());
       if (status == exit_yes) status = exit_no_answer;
+      continue;
     }
+    auto &file = configs.at(name).loaded;
+    for (const auto &line : add_node_findings(*found, file)) remarks += base::format("{}:{}\n", name, line);
+    if (run->status == exit_yes) continue;
+    status = exit_no;
+    if (file.valid())
+      remarks += base::format("the file does not fit its host; on {}, {}\n", name, run->failure_reason());
   }
   return status;
 }
@@ -64,13 +69,14 @@ int check_on_nodes(const std::vector<SurveyedNode> &nodes, const NodeConfigs &co
 }  // namespace
 
 int check_hosts(const Invocation &invocation) {
-  auto nodes = survey(invocation);
-  identify_daemons(nodes, invocation);
+  RemoteShells shells;
+  auto nodes = survey(invocation, shells);
+  identify_daemons(nodes, invocation, shells);
   auto configs = prepare_configs(nodes, invocation);
-  fetch_configs(nodes, configs);
+  fetch_configs(nodes, configs, shells);
   std::string remarks;
   for (const auto &node : nodes) remarks += check_remarks(node, configs[node.host.name]);
-  const auto on_nodes = check_on_nodes(nodes, configs, invocation, remarks);
+  const auto on_nodes = check_on_nodes(nodes, configs, invocation, shells, remarks);
   std::vector<parser::Loaded> loaded;
   std::vector<std::string> names;
   for (const auto &node : nodes) {
@@ -80,7 +86,7 @@ int check_hosts(const Invocation &invocation) {
     loaded.emplace_back(std::move(config.loaded)).source.set_host(name);
   }
   daemon::Options options;
-  options.style = invocation.format == Format::text ? daemon::Style::text : daemon::Style::json;
+  options.style = invocation.format == Format::text ? daemon::Style::text : daemon::Style::json_merged;
   // The exit status is the verdict, also if the reader has closed the pipe.
   signal(SIGPIPE, SIG_IGN);
   const auto here = daemon::check_nodes(loaded, names, on_nodes == exit_yes && names.size() == nodes.size(), options);

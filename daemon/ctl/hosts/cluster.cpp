@@ -1,7 +1,6 @@
 #include "daemon/ctl/hosts/cluster.hpp"
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <ranges>
 #include <set>
@@ -12,6 +11,7 @@
 #include "base/clock.hpp"
 #include "base/format.hpp"
 #include "daemon/api/routes.hpp"
+#include "daemon/ctl/hosts/vip_table.hpp"
 #include "parser/check/tracked.hpp"
 #include "vrrp/dump/instance_status.hpp"
 
@@ -23,8 +23,9 @@ struct ClusterNode {
   std::string node;
   bool answers;
   std::string why;
+  std::optional<std::string> version{};
 };
-BOOST_DESCRIBE_STRUCT(ClusterNode, (), (node, answers, why))
+BOOST_DESCRIBE_STRUCT(ClusterNode, (), (node, answers, why, version))
 
 struct ClusterRole {
   std::string node;
@@ -47,8 +48,9 @@ struct ClusterPage {
   int version = 1;
   std::vector<ClusterNode> nodes{};
   std::vector<ClusterAddress> addresses{};
+  daemon::HealthLevel health = daemon::HealthLevel::unknown;
 };
-BOOST_DESCRIBE_STRUCT(ClusterPage, (), (version, nodes, addresses))
+BOOST_DESCRIBE_STRUCT(ClusterPage, (), (version, nodes, addresses, health))
 
 namespace {
 
@@ -147,32 +149,20 @@ struct View {
 };
 using Views = std::vector<View>;
 
-/// Identifies a VIP across nodes. Virtual routers may share an IPv6 link-local address, so its key has the VRID.
-using AddressKey = std::pair<base::IpAddress, base::Vrid>;
-
-AddressKey key_of(const base::IpAddress &address, base::Vrid vrid) {
-  return {address, address.family() == base::Family::ipv6 && address.is_link_local() ? vrid : base::Vrid{}};
-}
-
 struct Address {
   std::string text;
-  Views views;
+  Views views{};
 };
 
 std::vector<Address> collect(const std::vector<NodeAnswer> &nodes) {
-  Views empty_views;
-  for (const auto &node : nodes) empty_views.push_back({&node});
+  std::vector<const daemon::StatusPage *> pages;
+  pages.reserve(nodes.size());
+  for (const auto &node : nodes) pages.push_back(node.page ? &*node.page : nullptr);
+  const VipTable table{pages};
   std::vector<Address> all;
-  std::map<AddressKey, std::size_t> indexes;
-  for (std::size_t node = 0; node < nodes.size(); ++node) {
-    if (!nodes[node].page) continue;
-    for (const auto &instance : nodes[node].page->instances) {
-      for (const auto &vip : instance.addresses) {
-        const auto [entry, is_new] = indexes.try_emplace(key_of(vip.address.ip, instance.vrid), all.size());
-        if (is_new) all.push_back({vip.address.to_string(), empty_views});
-        all[entry->second].views[node].instance = &instance;
-      }
-    }
+  for (const auto &vip : table.rows()) {
+    auto &views = all.emplace_back(vip.address.to_string()).views;
+    for (const auto &[node, instance] : std::views::zip(nodes, vip.instances)) views.push_back({&node, instance});
   }
   return all;
 }
@@ -390,6 +380,15 @@ std::vector<daemon::Problem> problems_except(const NodeAnswer &node, const std::
   return rest;
 }
 
+/// A page that was made from keepalived's dump has no version.
+std::string version_line(const std::vector<NodeAnswer> &nodes) {
+  std::vector<std::string> versions;
+  for (const auto &node : nodes)
+    if (node.page && node.page->daemon.version)
+      versions.push_back(base::format("{} {}", node.host, *node.page->daemon.version));
+  return versions.empty() ? "" : base::format("versions: {}\n", base::join(versions, ", "));
+}
+
 Row heading(const std::vector<NodeAnswer> &nodes) {
   Row row{{"ADDRESS", "VRID"}};
   row.cells.append_range(nodes | std::views::transform(&NodeAnswer::host));
@@ -445,12 +444,18 @@ std::string cluster_table(const std::vector<NodeAnswer> &nodes, const std::vecto
     else if (const auto rest = problems_except(node, addresses, &SharedAddress::told); !rest.empty())
       text += base::format("{}: {}\n", node.host, daemon::headline({.health = rest.front().level, .problems = rest}));
   }
-  return text;
+  return text + version_line(nodes);
 }
 
 std::string cluster_json(const std::vector<NodeAnswer> &nodes, const std::vector<SharedAddress> &addresses) {
   ClusterPage page;
-  for (const auto &node : nodes) page.nodes.push_back({node.host, node.page.has_value(), node.why});
+  for (const auto &node : nodes)
+    page.nodes.push_back(
+        {node.host, node.page.has_value(), node.why, node.page ? node.page->daemon.version : std::nullopt});
+  if (std::ranges::any_of(page.nodes, &ClusterNode::answers)) {
+    const auto problems = problems_of(nodes, addresses);
+    page.health = problems.empty() ? HealthLevel::ok : problems.front().level;
+  }
   for (const auto &address : addresses) {
     page.addresses.push_back({address.address, address.vrid, address.level, address.verdict});
     for (const auto &[node, role] : std::views::zip(nodes, address.roles)) {

@@ -1,8 +1,11 @@
 // keepalivedctl -H doctor: examines several nodes at the same time.
 
+#include <ranges>
+
 #include "base/format.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/hosts/actions.hpp"
+#include "daemon/ctl/hosts/client_view.hpp"
 #include "daemon/ctl/hosts/joint_report.hpp"
 #include "daemon/ctl/hosts/node_survey.hpp"
 
@@ -28,21 +31,48 @@ NodeExamination examination_of(const SurveyedNode &node, const std::optional<Rem
   return result;
 }
 
+/// A node whose daemon does not answer, or that has a keepalivedctl of an earlier release, is left out.
+ClientView view_as_client(std::span<const SurveyedNode> nodes, const Invocation &invocation, RemoteShells &shells) {
+  std::vector<Host> hosts;
+  for (const auto &node : nodes)
+    if (node.page) hosts.push_back(node.host);
+  const AskAll ask = [&](const NodeRequest &request) {
+    return ask_nodes(shells, invocation, hosts, std::vector(hosts.size(), request), slow_request_timeout);
+  };
+  std::vector<ServingNode> serving;
+  std::vector<Host> answering;
+  for (auto &&[host, result] : std::views::zip(hosts, ask({.status = true, .used_ports = true}))) {
+    if (!result.failure.empty()) continue;
+    serving.push_back({host.name, result.page, NodePorts{result}});
+    answering.push_back(host);
+  }
+  hosts = std::move(answering);
+  return examine_as_client(serving, [&ask](std::span<const Endpoint> ports) { return probe_from_nodes(ask, ports); });
+}
+
 }  // namespace
 
 int doctor_of_hosts(const Invocation &invocation) {
-  auto nodes = survey(invocation);
-  identify_daemons(nodes, invocation);
-  const auto runs = run_on_some(nodes, examination_timeout, [&](const SurveyedNode &node) {
-    return node.has_keepalivedctl ? as_root(ctl_command(node.host, invocation, "doctor --json")) : "";
-  });
-  JointReport report;
+  RemoteShells shells;
+  auto nodes = survey(invocation, shells);
+  identify_daemons(nodes, invocation, shells);
+  const auto runs = run_on_some(
+      nodes, examination_timeout,
+      [&](const SurveyedNode &node) {
+        return node.has_keepalivedctl ? as_root(ctl_command(node.host, invocation, "doctor --json")) : "";
+      },
+      shells);
+  auto client = view_as_client(nodes, invocation, shells);
+  JointReport report{.answering = std::move(client.answering),
+                     .unanswered = std::move(client.unanswered),
+                     .check_command = joint_command(invocation, "check")};
   std::vector<NodeAnswer> pages;
   for (std::size_t at = 0; at < nodes.size(); ++at) {
     report.nodes.push_back(examination_of(nodes[at], runs[at]));
     pages.push_back({nodes[at].host.name, std::move(nodes[at].page)});
   }
   report.findings = joint_causes(report.nodes, join(pages));
+  report.findings.append_range(client.findings);
   print(invocation.format == Format::text ? to_text(report) : record::to_json(report));
   if (report.has_error()) return exit_no;
   return report.is_complete() ? exit_yes : exit_no_answer;

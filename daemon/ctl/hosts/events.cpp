@@ -33,12 +33,17 @@ std::string events_remark(const SurveyedNode &node, const std::optional<RemoteRu
 }  // namespace
 
 int events_of_hosts(const Invocation &invocation) {
-  auto nodes = survey(invocation);
-  identify_daemons(nodes, invocation);
-  const auto runs = run_on_some(nodes, ssh_timeout, [&](const SurveyedNode &node) {
-    // A node whose daemon is down prints its stored events.
-    return node.has_keepalivedctl && !node.runs_keepalived ? ctl_command(node.host, invocation, "events --json") : "";
-  });
+  RemoteShells shells;
+  auto nodes = survey(invocation, shells);
+  identify_daemons(nodes, invocation, shells);
+  const auto runs = run_on_some(
+      nodes, ssh_timeout,
+      [&](const SurveyedNode &node) {
+        // A node whose daemon is down prints its stored events.
+        return node.has_keepalivedctl && !node.runs_keepalived ? ctl_command(node.host, invocation, "events --json")
+                                                               : "";
+      },
+      shells);
   std::vector<NodeHistory> histories;
   // The nodes whose daemon has answered; the clock of another node is unknown.
   std::vector<NodeHistory> clocks;

@@ -69,11 +69,27 @@ FileConflicts find_conflicts(std::span<parser::Loaded> files, std::span<const st
   }
   conflicts.comparison = parser::compare_nodes(nodes);
   if (!conflicts.comparison) conflicts.comparison = parser::unrelated_nodes(nodes);
-  for (const auto &finding : conflicts.comparison->diagnostics.findings())
-    if (!finding.implied && std::ranges::contains(splitting_findings, finding.id))
+  for (const auto &finding : conflicts.comparison->diagnostics.findings()) {
+    if (finding.implied) continue;
+    if (std::ranges::contains(splitting_findings, finding.id))
       conflicts.splits.push_back(finding.message);
+    else if (finding.severity == parser::Severity::error)
+      conflicts.errors.push_back(finding);
+  }
   if (std::ranges::any_of(files, has_hmac)) add_key_conflicts(files, names, conflicts.splits);
   return conflicts;
+}
+
+std::optional<std::string> first_new_error(const FileConflicts &before, const FileConflicts &after) {
+  for (const auto &error : after.errors) {
+    const auto count_in = [&](const FileConflicts &conflicts) {
+      return std::ranges::count(conflicts.errors, error.id, &parser::Finding::id);
+    };
+    if (count_in(after) > count_in(before) &&
+        !std::ranges::contains(before.errors, error.message, &parser::Finding::message))
+      return error.message;
+  }
+  return std::nullopt;
 }
 
 }  // namespace sempervivum::ctl

@@ -88,12 +88,11 @@ class Joiner {
   /// Adds what the comparison of the status pages knows, and no examination sees.
   void add_address(const SharedAddress &address) {
     if (!address.quoted.empty())
-      add_between(
-          {.name = "vip-stays",
-           .text = base::format("{} {}", address.address, address.verdict),
-           .help =
-               "keepalivedctl failover on that node moves the VIP; if a setting keeps it there, -H check names that",
-           .source = CauseSource::health});
+      add_between({.name = "vip-stays",
+                   .text = base::format("{} {}", address.address, address.verdict),
+                   .help = "keepalivedctl failover on that node moves the VIP; if a setting keeps it there, the check "
+                           "of the files names that",
+                   .source = CauseSource::health});
     if (!address.lacking.empty())
       add_between(
           {.name = "not-configured",

@@ -6,6 +6,7 @@
 #include "base/format.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/tables.hpp"
+#include "daemon/ctl/hosts/node_ports.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -82,10 +83,15 @@ std::string scope_lines(const JointReport &joint) {
   if (examined.empty()) return {};
   if (std::ranges::count_if(joint.nodes, &NodeExamination::can_be_joined) > 1)
     examined += "  whether the adverts of each master reach the other nodes\n";
+  if (!joint.answering.empty())
+    examined += "  ports that answer the other nodes: " + ports_text(joint.answering) + "\n";
+  if (!joint.unanswered.empty())
+    limits +=
+        "  whether clients reach the ports that do not answer the other nodes: " + ports_text(joint.unanswered) + "\n";
   return base::format(
       "{}\n{}not examined:\n{}  the way of a backup's adverts, and that of the clients\n"
-      "  whether the files agree: run keepalivedctl -H HOST,... check\n",
-      is_well(joint) ? "nothing wrong was seen in:" : "examined:", examined, limits);
+      "  whether the files agree: run {}\n",
+      is_well(joint) ? "nothing wrong was seen in:" : "examined:", examined, limits, joint.check_command);
 }
 
 }  // namespace

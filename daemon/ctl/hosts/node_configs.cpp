@@ -61,7 +61,7 @@ NodeConfigs prepare_configs(const std::vector<SurveyedNode> &nodes, const Invoca
   return configs;
 }
 
-void fetch_configs(const std::vector<SurveyedNode> &nodes, NodeConfigs &configs, const RunCommands &run) {
+void fetch_configs(const std::vector<SurveyedNode> &nodes, NodeConfigs &configs, RemoteShells &shells) {
   const auto line_for = [&](const SurveyedNode &node) {
     auto &config = configs[node.host.name];
     if (!config.failure.empty()) return std::string{};
@@ -69,7 +69,7 @@ void fetch_configs(const std::vector<SurveyedNode> &nodes, NodeConfigs &configs,
     return config.files.fetch_command();
   };
   for (bool is_complete = false; !is_complete;) {
-    const auto answers = run_on_some(nodes, file_timeout, line_for, run);
+    const auto answers = run_on_some(nodes, file_timeout, line_for, shells);
     is_complete = true;
     for (const auto &[node, answer] : std::views::zip(nodes, answers)) {
       if (!answer) continue;

@@ -32,7 +32,7 @@ using NodeConfigs = std::map<std::string, NodeConfig>;
 NodeConfigs prepare_configs(const std::vector<SurveyedNode> &nodes, const Invocation &invocation);
 
 /// Each round reads what has been fetched, and fetches the next level of includes from all nodes at once.
-void fetch_configs(const std::vector<SurveyedNode> &nodes, NodeConfigs &configs, const RunCommands &run = run_on);
+void fetch_configs(const std::vector<SurveyedNode> &nodes, NodeConfigs &configs, RemoteShells &shells);
 
 /// Returns the name of a node in findings, which has no user.
 std::string name_in_findings(const Host &host);

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "base/address.hpp"
+#include "base/escape.hpp"
 #include "base/format.hpp"
 #include "base/host_name.hpp"
 #include "base/shell_status.hpp"
@@ -125,6 +126,11 @@ std::string ctl_command(const Host &host, const Invocation &invocation, std::str
   return base::format("{} -s {} {}", host.keepalivedctl(), base::shell_quoted(invocation.socket), words);
 }
 
+std::string joint_command(const Invocation &invocation, std::string_view words) {
+  const auto socket = invocation.socket.empty() ? "" : "-s " + base::for_shell(invocation.socket) + " ";
+  return base::format("keepalivedctl {}-H {} {}", socket, base::for_shell(base::join(invocation.hosts, ",")), words);
+}
+
 SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
   SurveyedNode node{.host = std::move(host)};
   node.has_keepalivedctl = run.status == exit_yes || run.status == exit_no_answer;
@@ -140,13 +146,13 @@ SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
   return node;
 }
 
-std::vector<SurveyedNode> survey(const Invocation &invocation, const RunCommands &run) {
+std::vector<SurveyedNode> survey(const Invocation &invocation, RemoteShells &shells) {
   std::vector<RemoteCommand> commands;
   for (const auto &name : invocation.hosts) {
     const Host host{name, is_local_host(name)};
     commands.push_back({host, ctl_command(host, invocation, "show --json")});
   }
-  const auto runs = run(commands, ssh_timeout);
+  const auto runs = shells.run(commands, ssh_timeout);
   std::vector<SurveyedNode> nodes;
   for (const auto &[command, answer] : std::views::zip(commands, runs)) {
     auto node = surveyed_node(command.host, answer);
@@ -159,19 +165,19 @@ std::vector<SurveyedNode> survey(const Invocation &invocation, const RunCommands
   return nodes;
 }
 
-void identify_daemons(std::vector<SurveyedNode> &nodes, const Invocation &invocation, const RunCommands &run) {
+void identify_daemons(std::vector<SurveyedNode> &nodes, const Invocation &invocation, RemoteShells &shells) {
   const auto line_for = [](const SurveyedNode &node) {
     const bool is_known = node.page && node.page->daemon.config_file;
     return node.is_reached && !is_known ? script_command(identify_script) : "";
   };
-  const auto answers = run_on_some(nodes, ssh_timeout, line_for, run);
+  const auto answers = run_on_some(nodes, ssh_timeout, line_for, shells);
   for (const auto &[node, answer] : std::views::zip(nodes, answers))
     if (answer && answer->status == 0) read_identity(answer->script_output(), !invocation.socket.empty(), node);
 }
 
 std::vector<std::optional<RemoteRun>> run_on_some(const std::vector<SurveyedNode> &nodes, base::Duration limit,
                                                   const std::function<std::string(const SurveyedNode &)> &line_for,
-                                                  const RunCommands &run) {
+                                                  RemoteShells &shells) {
   std::vector<RemoteCommand> commands;
   std::vector<std::size_t> places;
   for (std::size_t at = 0; at < nodes.size(); ++at) {
@@ -180,7 +186,7 @@ std::vector<std::optional<RemoteRun>> run_on_some(const std::vector<SurveyedNode
     commands.push_back({nodes[at].host, std::move(line)});
     places.push_back(at);
   }
-  auto runs = run(commands, limit);
+  auto runs = shells.run(commands, limit);
   std::vector<std::optional<RemoteRun>> results(nodes.size());
   for (const auto &[place, answer] : std::views::zip(places, runs)) results[place] = std::move(answer);
   return results;

@@ -9,7 +9,7 @@
 
 #include "daemon/api/page.hpp"
 #include "daemon/ctl/common/invocation.hpp"
-#include "daemon/ctl/hosts/remote.hpp"
+#include "daemon/ctl/hosts/remote_shells.hpp"
 #include "parser/check/old_releases.hpp"
 
 namespace sempervivum::ctl {
@@ -48,17 +48,20 @@ struct SurveyedNode {
 /// `run` is that of `keepalivedctl show --json`.
 SurveyedNode surveyed_node(Host host, const RemoteRun &run);
 /// Asks each node for its status page.
-std::vector<SurveyedNode> survey(const Invocation &invocation, const RunCommands &run = run_on);
+std::vector<SurveyedNode> survey(const Invocation &invocation, RemoteShells &shells);
 /// Asks the nodes that are reached and report no configuration file for their host name and their daemon's process.
-void identify_daemons(std::vector<SurveyedNode> &nodes, const Invocation &invocation, const RunCommands &run = run_on);
+void identify_daemons(std::vector<SurveyedNode> &nodes, const Invocation &invocation, RemoteShells &shells);
 
 /// Returns the command line that runs keepalivedctl with these words on a host, for the daemon that -s selects.
 std::string ctl_command(const Host &host, const Invocation &invocation, std::string_view words);
 
+/// Returns the command with these words for all nodes, as the operator can paste it: "keepalivedctl -H lb1,lb2 doctor".
+std::string joint_command(const Invocation &invocation, std::string_view words);
+
 /// Runs a command on each node for which `line_for` returns one. The results have the order of `nodes`.
 std::vector<std::optional<RemoteRun>> run_on_some(const std::vector<SurveyedNode> &nodes, base::Duration limit,
                                                   const std::function<std::string(const SurveyedNode &)> &line_for,
-                                                  const RunCommands &run = run_on);
+                                                  RemoteShells &shells);
 
 /// Returns why a node cannot be asked by its keepalivedctl, as the rest of a sentence that begins with its name.
 std::string why_unavailable(const SurveyedNode &node);

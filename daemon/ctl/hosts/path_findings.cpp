@@ -84,7 +84,8 @@ class PathCheck {
     using enum vrrp::FindingKind;
     // A node does not count adverts that come from one of its own addresses.
     const bool shares_source = !sent_.sources.empty() && overlap({sent_.sources.front()}, heard_.sources);
-    return shares_source || sender_.has(adverts_do_not_leave) || sender_.has(source_in_use) ||
+    const bool lacks_source = sent_.is_unicast() && (!sent_.has_source || !heard_.has_source);
+    return shares_source || lacks_source || sender_.has(adverts_do_not_leave) || sender_.has(source_in_use) ||
            receiver_.has(source_in_use);
   }
 

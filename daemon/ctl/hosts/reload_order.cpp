@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <numeric>
+#include <ranges>
 #include <set>
 #include <tuple>
 
@@ -122,7 +123,7 @@ class UnnamedRouters {
   /// more peers than other nodes.
   std::optional<base::IpAddress> unnamed_peer(const AddressSet &own, const daemon::InstancePreview &change,
                                               const vrrp::InstanceStatus &running) const {
-    auto peers = change.peers.empty() ? running.peers : change.peers;
+    auto peers = change.peers;
     std::erase_if(peers, [&](const base::IpAddress &peer) { return own.contains(peer); });
     for (const auto &peer : peers)
       if (!is_named(peer) && (peers.size() >= nodes_.size() || !std::ranges::contains(running.peers, peer)))
@@ -152,25 +153,6 @@ std::optional<ReloadRisk> risk_together(std::span<const PlannedReload> nodes) {
   return std::nullopt;
 }
 
-/// Returns the seconds since the node has read the file that it runs. An age does not depend on the node's clock.
-double age_of_running_file(const daemon::StatusPage &page) { return page.time - page.reload.succeeded_at.value_or(0); }
-
-bool is_critical(const PlannedReload &node) { return node.page.health == daemon::HealthLevel::critical; }
-
-std::optional<ReloadRisk> risk_of_critical_node(std::span<const PlannedReload> nodes) {
-  for (std::size_t at = 0; at < nodes.size(); ++at) {
-    const auto &page = nodes[at].page;
-    const bool was_reloaded = page.reload.succeeded_at > page.daemon.started;
-    if (has_edit(nodes[at]) || !is_critical(nodes[at]) || !was_reloaded || page.problems.empty()) continue;
-    const auto is_behind = [&](const PlannedReload &other) {
-      return has_edit(other) && !is_critical(other) && age_of_running_file(other.page) > age_of_running_file(page);
-    };
-    if (std::ranges::any_of(nodes, is_behind))
-      return ReloadRisk{ReloadRisk::Kind::critical_node, at, page.problems.front().text};
-  }
-  return std::nullopt;
-}
-
 /// Finds a master that the edit would put into FAULT while it has no backup. Reloading the other nodes first would not
 /// reveal that: they are in FAULT or in maintenance already, so they get no new critical problem.
 std::optional<ReloadRisk> risk_to_last_holder(std::span<const PlannedReload> nodes) {
@@ -181,11 +163,6 @@ std::optional<ReloadRisk> risk_to_last_holder(std::span<const PlannedReload> nod
         return ReloadRisk{ReloadRisk::Kind::last_holder, at, foretold_fault_text(fault)};
     }
   return std::nullopt;
-}
-
-std::optional<ReloadRisk> risk_one_by_one(std::span<const PlannedReload> nodes) {
-  if (auto risk = risk_of_critical_node(nodes)) return risk;
-  return risk_to_last_holder(nodes);
 }
 
 }  // namespace
@@ -203,35 +180,56 @@ ReloadOrder choose_order(std::span<const PlannedReload> nodes) {
 }
 
 std::optional<ReloadRisk> find_risk(std::span<const PlannedReload> nodes) {
-  return std::ranges::any_of(nodes, changes_adverts) ? risk_together(nodes) : risk_one_by_one(nodes);
+  return std::ranges::any_of(nodes, changes_adverts) ? risk_together(nodes) : risk_to_last_holder(nodes);
 }
 
-std::vector<std::string> instances_without_backup(std::span<const PlannedReload> nodes, std::size_t node) {
-  std::vector<std::string> names;
-  if (const auto &checks = nodes[node].preview.checks; !checks || checks->trackers.empty()) return names;
-  for (const auto &instance : nodes[node].page.instances)
-    if (is_master_without_backup(instance, nodes)) names.push_back(instance.name);
-  return names;
-}
-
-daemon::ChangedChecks checks_to_watch(std::span<const PlannedReload> nodes, const ReloadOrder &order,
-                                      std::size_t step) {
-  daemon::ChangedChecks all;
-  for (const auto &later : std::span{order.steps}.subspan(step))
-    for (const auto at : later) {
-      const auto checks = nodes[at].preview.checks.value_or(daemon::ChangedChecks{});
-      all.trackers.append_range(checks.trackers);
-      all.servers.append_range(checks.servers);
+std::vector<base::IpAddress> retired_peers(std::span<const PlannedReload> nodes) {
+  AddressSet named;
+  for (const auto &node : nodes) named.merge(addresses_of(node));
+  AddressSet retired;
+  for (const auto &node : nodes)
+    for (const auto &change : node.preview.instances) {
+      const auto *running = running_instance(node, former_name(change));
+      if (change.keeps_peers == true || running == nullptr) continue;
+      for (const auto &peer : running->peers)
+        if (!named.contains(peer) && !std::ranges::contains(change.peers, peer)) retired.insert(peer);
     }
+  return {retired.begin(), retired.end()};
+}
+
+daemon::ChangedChecks changed_checks(std::span<const PlannedReload> nodes) {
+  daemon::ChangedChecks all;
+  for (const auto &node : nodes) {
+    if (!node.preview.checks) continue;
+    all.trackers.append_range(node.preview.checks->trackers);
+    all.servers.append_range(node.preview.checks->servers);
+  }
   return all;
 }
 
-base::Duration longest_down_interval(std::span<const PlannedReload> nodes) {
-  std::chrono::duration<double> longest{0};
+base::Duration second_master_watch_time(std::span<const PlannedReload> nodes) {
+  // Within this time the adverts of a second master have been noticed.
+  constexpr double detection_time = 2;
+  constexpr double max_watch_time = 90;
+  double longest = 0;
   for (const auto &node : nodes)
     for (const auto &change : node.preview.instances)
-      if (change.keeps_peers != true) longest = std::max(longest, decltype(longest){change.down_interval.value_or(0)});
-  return std::chrono::duration_cast<base::Duration>(std::min<decltype(longest)>(longest, std::chrono::hours{1}));
+      if (change.keeps_peers != true && change.down_interval)
+        longest = std::max(longest, *change.down_interval + detection_time);
+  return std::chrono::duration_cast<base::Duration>(std::chrono::duration<double>{std::min(longest, max_watch_time)});
+}
+
+std::optional<double> election_time(std::span<const PlannedReload> nodes) {
+  // The node with the shortest time wins the election of a VIP.
+  std::map<std::string_view, double> by_vip;
+  for (const auto &node : nodes)
+    for (const auto *change : instances_with_election(node.preview))
+      for (const auto &vip : change->new_addresses) {
+        auto &time = by_vip.try_emplace(vip, change->election.value_or(0)).first->second;
+        time = std::min(time, change->election.value_or(0));
+      }
+  if (by_vip.empty()) return std::nullopt;
+  return std::ranges::max(by_vip | std::views::values);
 }
 
 }  // namespace sempervivum::ctl

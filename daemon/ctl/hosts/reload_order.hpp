@@ -41,14 +41,12 @@ struct ReloadRisk {
     would_fail,
     /// The edit changes the adverts of an instance whose master or unicast peer is none of the nodes.
     unnamed_node,
-    /// A node has become CRITICAL with a file that a healthy node has yet to get, as after a stop of this command.
-    critical_node,
     /// The dry run foretells a fault of a master, and no other node could take over its VIPs.
     last_holder,
   };
   Kind kind = Kind::mixed_edit;
   std::size_t node = 0;
-  /// The name of the check, the failure that is foretold, the unnamed address, or the text of the critical problem.
+  /// The name of the check, the failure that is foretold, or the unnamed address.
   std::string subject{};
 
   bool operator==(const ReloadRisk &) const = default;
@@ -57,17 +55,21 @@ struct ReloadRisk {
 /// While all instances are in FAULT on all nodes, an edit of both kinds can lose no VIP, and is probably the repair.
 std::optional<ReloadRisk> find_risk(std::span<const PlannedReload> nodes);
 
-/// Returns the instances that this node masters and no other node could take over, if its edit changes a tracker.
-std::vector<std::string> instances_without_backup(std::span<const PlannedReload> nodes, std::size_t node);
+/// Returns the unicast peers that the edit removes, and that are none of the nodes. One that still runs would become a
+/// second master.
+std::vector<base::IpAddress> retired_peers(std::span<const PlannedReload> nodes);
 
 /// Returns whether the node's file differs from what it runs.
 bool has_edit(const PlannedReload &node);
 
-/// Returns the checks to watch after a step: its own changed checks, and those that the later steps will change. An
-/// earlier run of the command may have given them to this step's nodes already.
-daemon::ChangedChecks checks_to_watch(std::span<const PlannedReload> nodes, const ReloadOrder &order, std::size_t step);
+/// Returns the checks that the edit changes on any node. A node that has been reloaded by itself may run them already.
+daemon::ChangedChecks changed_checks(std::span<const PlannedReload> nodes);
 
-/// Returns the time after which a node that misses the changed adverts has become master; 0 if none change.
-base::Duration longest_down_interval(std::span<const PlannedReload> nodes);
+/// Returns the time within which a node that misses the changed adverts is found to be a second master; 0 if no adverts
+/// change.
+base::Duration second_master_watch_time(std::span<const PlannedReload> nodes);
+
+/// Returns the seconds for which VIPs are away because their instances begin anew on all nodes; nothing if none do.
+std::optional<double> election_time(std::span<const PlannedReload> nodes);
 
 }  // namespace sempervivum::ctl

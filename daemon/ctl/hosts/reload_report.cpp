@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <map>
 #include <ranges>
 #include <string_view>
 
 #include "base/format.hpp"
+#include "daemon/ctl/hosts/node_survey.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -18,80 +20,93 @@ std::string nodes_in(const ClusterReload &report, std::initializer_list<NodeStat
   return base::join(names, ", ");
 }
 
-std::string host_list(const ClusterReload &report) {
-  return base::join(report.nodes | std::views::transform(&NodeReload::node), ",");
+bool has_run_on_any_node(const ClusterReload &report) {
+  return !nodes_in(report, {NodeState::reloaded, NodeState::unknown}).empty();
 }
 
-/// Tells the operator to keep the new file from the nodes that do not run it, if there are any.
-std::string caution_for_waiting_nodes(const ClusterReload &report) {
-  const auto waiting = nodes_in(report, {NodeState::not_reloaded});
-  return waiting.empty() ? "" : base::format("Do not reload or restart keepalived on {}. ", waiting);
-}
-
-std::string advice_for(const ClusterReload &report) {
-  switch (report.result) {
+/// The advice for a command that has changed no node. `force` is the command with --force.
+std::string advice_after_refusal(ClusterResult result, const std::string &force) {
+  switch (result) {
     case ClusterResult::no_answer:
       return "Correct that, and run this command again. If a node stays down, leave it out of --hosts, and give it the "
              "new file before its daemon starts.";
     case ClusterResult::unsupported_node:
       return "Upgrade that node, or reload by hand: all nodes at the same time if the adverts change, and otherwise "
-             "the backup first.";
+             "the backup first. With a node of 1.3, " +
+             force;
     case ClusterResult::file_refused:
       return "Correct that file, and run this command again. With --hosts, --force skips no wrong lines.";
     case ClusterResult::files_conflict: return "Make the files agree, and run this command again.";
     case ClusterResult::mixed_edit:
       return "Make two edits, one for the adverts and one for the rest, and run this command after each. With --force "
              "all nodes get both at the same time, and a check that fails leaves no node with the VIP.";
-    case ClusterResult::would_fail:
-      return "Correct that, and run this command again. If it is intended, --force applies the edit.";
     case ClusterResult::unnamed_node:
       return "Name all nodes of the cluster in --hosts, or correct the address in the file. If that router is down, or "
-             "is one of these nodes under another address, --force applies the edit.";
-    case ClusterResult::node_critical:
-      return caution_for_waiting_nodes(report) +
-             "Correct the cause, or put the old files back on all nodes, and run this command again.";
-    case ClusterResult::node_lost:
-      return caution_for_waiting_nodes(report) +
-             "The new file may be the cause, as with a check that stops keepalived. Read the log of the node that does "
-             "not answer, bring it back, and run this command again.";
-    case ClusterResult::no_master:
-      return "At once, end the maintenance of a healthy node. Or put the old files back on all nodes, and run this "
-             "command again.";
-    case ClusterResult::two_masters:
-      return base::format(
-          "If the other master is a node that --hosts lacks, give it the new file, and run this command with all "
-          "nodes. "
-          "Otherwise put the old files back on all nodes and run it again, or ask 'keepalivedctl -H {} doctor'.",
-          host_list(report));
-    case ClusterResult::no_verdict: return "Run this command again to wait longer.";
-    case ClusterResult::interrupted: return "Run this command again to finish the change.";
-    case ClusterResult::done:
-      if (std::ranges::all_of(report.nodes, [](const auto &node) { return node.still_critical.empty(); })) break;
-      return base::format("The cluster is still not healthy. 'keepalivedctl -H {} doctor' finds the cause.",
-                          host_list(report));
-    case ClusterResult::planned: break;
+             "is one of these nodes under another address, " +
+             force;
+    case ClusterResult::retired_node:
+      return "Stop and disable keepalived there, and run this command again. If it is stopped already, " + force;
+    case ClusterResult::not_stored: return "Correct that, and run this command again. Or " + force;
+    case ClusterResult::interrupted: return "Run this command again to apply the edit.";
+    default: return "Correct that, and run this command again. If it is intended, " + force;
   }
-  return {};
+}
+
+std::string advice_for(const ClusterReload &report, const Invocation &invocation) {
+  const auto doctor = base::format("'{}' finds the cause.", joint_command(invocation, "doctor"));
+  const auto force =
+      base::format("'{}' applies the edit without a trial.", joint_command(invocation, "reload --force"));
+  if (report.result == ClusterResult::planned) return {};
+  if (report.result == ClusterResult::done) {
+    const bool is_healthy =
+        std::ranges::all_of(report.nodes, [](const auto &node) { return node.still_critical.empty(); });
+    return is_healthy ? "" : "The cluster is still not healthy. " + doctor;
+  }
+  if (has_run_on_any_node(report))
+    return "Correct the cause or put the old files back on all nodes, and run this command again. " + doctor;
+  if (!report.undone || report.result == ClusterResult::file_refused || report.result == ClusterResult::interrupted)
+    return advice_after_refusal(report.result, force);
+  return base::format(
+      "{}Correct the cause or put the old files back, and run this command again. Do not reload a "
+      "single node, because that applies the edit there. If the effect is intended, {}",
+      report.still_wrong.empty() ? "" : doctor + " ", force);
 }
 
 }  // namespace
 
-std::string order_line(const ClusterReload &report) {
+std::string order_lines(const ClusterReload &report) {
   std::vector<std::string> steps;
   steps.reserve(report.order.size());
   for (const auto &step : report.order) steps.push_back(base::join(step, ", "));
   const auto *why = report.mode == ReloadMode::together ? " together, because the adverts change" : "";
-  return base::format("order: {}{}\n", base::join(steps, ", then "), why);
+  const auto election = base::format("The edit costs an election: its VIPs do not answer for about {:.1f} s.\n",
+                                     report.election.value_or(0));
+  return base::format("{}order: {}{}\n", report.election ? election : "", base::join(steps, ", then "), why);
 }
 
-std::string next_step(const ClusterReload &report) {
-  const auto ahead = nodes_in(report, {NodeState::reloaded, NodeState::unknown});
-  const auto behind = nodes_in(report, {NodeState::not_reloaded, NodeState::unknown});
-  if (report.mode != ReloadMode::together || ahead.empty() || behind.empty()) return advice_for(report);
-  return base::format(
-      "Nodes with different files can both be master. At once, run 'keepalivedctl reload' on {}, or stop keepalived "
-      "there. If that is not possible, put the old file back on the other nodes, and reload them.",
-      behind);
+std::string not_verified_lines(std::span<const NotVerified> vips) {
+  std::map<std::string_view, std::vector<std::string>> by_reason;
+  for (const auto &[address, why] : vips) by_reason[why].push_back(address.to_string());
+  std::string text;
+  for (const auto &[why, addresses] : by_reason)
+    text += base::format("not verified: {}: {}\n", base::join(addresses, ", "), why);
+  return text;
+}
+
+std::string breach_sentence(ClusterResult result, std::string_view breach) {
+  std::string_view promise = "no check and no instance begins to fail";
+  if (result == ClusterResult::no_master || result == ClusterResult::two_masters) promise = "each VIP has one holder";
+  if (result == ClusterResult::port_closed) promise = "each port that answered still answers";
+  return base::format("The promise that {} is broken: {}", promise, breach);
+}
+
+std::string next_step(const ClusterReload &report, const Invocation &invocation) {
+  const auto behind = nodes_in(report, {NodeState::not_reloaded, NodeState::undone, NodeState::returning});
+  const bool is_mixed = !behind.empty() || !nodes_in(report, {NodeState::unknown}).empty();
+  if (report.mode != ReloadMode::together || !has_run_on_any_node(report) || !is_mixed)
+    return advice_for(report, invocation);
+  return "Nodes with different files can both be master. At once, run this command again, or stop keepalived on the "
+         "nodes that differ from the master.";
 }
 
 std::string closing_text(const ClusterReload &report) {
@@ -102,12 +117,17 @@ std::string closing_text(const ClusterReload &report) {
       text += base::format("{}{}{}\n", before, names, after);
   };
   add(NodeState::reloaded, "The new file runs on ", ".");
-  if (nodes_in(report, {NodeState::reloaded, NodeState::unknown}).empty())
+  add(NodeState::undone, "The edit is undone. The last good copy runs on ",
+      ", also after a restart, until the files change or are reloaded.");
+  add(NodeState::returning, "Without this command, the last good copy returns on ",
+      base::format(" within {} s, or when keepalived starts there.", daemon::trial_lease.count()));
+  if (!report.undone && !has_run_on_any_node(report))
     text += "No node was reloaded.\n";
   else
     add(NodeState::not_reloaded, "The new file does not run on ", ".");
   add(NodeState::unchanged, "The file on ", " does not differ from what runs there.");
   add(NodeState::unknown, "It is unknown which file runs on ", ".");
+  for (const auto &line : report.still_wrong) text += base::format("Still wrong after the undo: {}\n", line);
   return report.next.empty() ? text : base::format("{}Next: {}\n", text, report.next);
 }
 

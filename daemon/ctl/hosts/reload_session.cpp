@@ -2,6 +2,7 @@
 
 #include <cstdio>
 #include <numeric>
+#include <ranges>
 #include <utility>
 
 #include "base/format.hpp"
@@ -10,6 +11,11 @@
 #include "daemon/ctl/hosts/node_survey.hpp"
 
 namespace sempervivum::ctl {
+
+ReloadSession::ReloadSession(const Invocation &given) : invocation{given} {
+  constexpr std::chrono::seconds login_time{25};
+  shells.set_login_time(login_time);
+}
 
 std::vector<std::size_t> ReloadSession::all_nodes() const {
   std::vector<std::size_t> all(hosts.size());
@@ -22,6 +28,14 @@ std::vector<RemoteRun> ReloadSession::run_ctl(std::span<const std::size_t> nodes
   std::vector<RemoteCommand> commands;
   for (const auto node : nodes) commands.push_back({hosts[node], as_root(ctl_command(hosts[node], invocation, words))});
   return shells.run(commands, limit, at_signal);
+}
+
+std::vector<NodeResult> ReloadSession::ask_all(const NodeRequest &request, base::Duration limit) {
+  auto results = ask_nodes(shells, invocation, hosts, std::vector(hosts.size(), request), limit);
+  for (const auto &[host, result] : std::views::zip(hosts, results))
+    if (!result.failure.empty())
+      stop(ClusterResult::no_answer, base::format("{} {}", host.name, result.failure_text()));
+  return results;
 }
 
 void ReloadSession::show(std::string_view text) const {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "daemon/ctl/common/invocation.hpp"
+#include "daemon/ctl/hosts/node_client.hpp"
 #include "daemon/ctl/hosts/reload_report.hpp"
 #include "daemon/ctl/hosts/remote_shells.hpp"
 
@@ -17,10 +18,10 @@ namespace sempervivum::ctl {
 /// `hosts`, `planned` and `report.nodes` have an entry for each node, and a node is its index in them.
 class ReloadSession {
  public:
-  explicit ReloadSession(const Invocation &given) : invocation{given} {}
+  explicit ReloadSession(const Invocation &given);
 
   const Invocation &invocation;
-  RemoteShells shells;
+  RemoteShells shells{RemoteUse::change};
   std::vector<Host> hosts;
   std::vector<PlannedReload> planned;
   ClusterReload report;
@@ -29,6 +30,8 @@ class ReloadSession {
   /// Runs keepalivedctl with these words on the nodes, as root.
   std::vector<RemoteRun> run_ctl(std::span<const std::size_t> nodes, std::string_view words, base::Duration limit,
                                  RemoteShells::AtSignal at_signal = RemoteShells::AtSignal::give_up);
+  /// Sends a request to all nodes, and stops the session unless all answer.
+  std::vector<NodeResult> ask_all(const NodeRequest &request, base::Duration limit = slow_request_timeout);
 
   /// Prints text at once, unless the output is JSON.
   void show(std::string_view text) const;

@@ -1,10 +1,8 @@
-/// Runs commands on other nodes with ssh(1). The nodes need no listening port, and ssh does the access control.
+/// The commands that run on other nodes by ssh(1). The nodes need no listening port, and ssh does the access control.
 #pragma once
 
-#include <functional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/clock.hpp"
 
@@ -50,12 +48,6 @@ struct RemoteRun {
   /// Returns why the command has failed, in one line.
   std::string failure_reason() const;
 };
-
-/// Runs all commands in parallel, and returns their results in the same order. One that has not finished after `limit`
-/// is killed. ssh never prompts for a password.
-std::vector<RemoteRun> run_on(const std::vector<RemoteCommand> &commands, base::Duration limit);
-/// run_on(), or another way to do the same.
-using RunCommands = std::function<std::vector<RemoteRun>(const std::vector<RemoteCommand> &, base::Duration limit)>;
 
 /// Returns a simple command that runs a shell script. The script has the daemon's directories in its PATH, and in $pid
 /// the process of the system's daemon, or nothing if that does not run.

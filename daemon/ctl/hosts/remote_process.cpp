@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <spawn.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <array>
@@ -11,6 +12,7 @@
 
 #include "base/format.hpp"
 #include "base/system_error.hpp"
+#include "base/text.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -24,13 +26,26 @@ bool make_pipe(base::UniqueFd &reader, base::UniqueFd &writer) {
   return true;
 }
 
-std::vector<std::string> words_of(const RemoteCommand &command, RemoteUse use) {
-  if (command.host.is_local) return {"/bin/sh", "-c", command.line};
-  std::vector<std::string> words{"ssh", "-o", "BatchMode=yes"};
-  if (use == RemoteUse::session)
-    words.insert(words.end(), {"-o", "ServerAliveInterval=2", "-o", "ServerAliveCountMax=4"});
-  words.insert(words.end(), {"-T", "--", command.host.name, command.line});
-  return words;
+bool make_socket_pair(base::UniqueFd &one, base::UniqueFd &other) {
+  std::array<int, 2> ends{-1, -1};
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return false;
+  one = base::UniqueFd{ends[0]};
+  other = base::UniqueFd{ends[1]};
+  return true;
+}
+
+/// The login shell reads this line, and may be fish or tcsh. Everything else reaches /bin/sh by its standard input.
+std::string shell_line(RemoteUse use) {
+  // sudo's own search path may lack keepalivedctl. If sudo refuses the shell, as_root() asks it for each command.
+  constexpr std::string_view root_shell =
+      R"sh([ "$(id -u)" = 0 ] || sudo -n /bin/sh -c 'PATH=$PATH:$1; exec /bin/sh' sh "$PATH"; exec /bin/sh)sh";
+  return use == RemoteUse::change ? "sh -c " + base::shell_quoted(root_shell) : "sh";
+}
+
+std::vector<std::string> words_of(const Host &host, RemoteUse use) {
+  if (host.is_local) return {"/bin/sh", "-c", "exec /bin/" + shell_line(use)};
+  return {"ssh", "-o", "BatchMode=yes", "-o",           "ServerAliveInterval=2", "-o", "ServerAliveCountMax=4",
+          "-T",  "--", host.name,       shell_line(use)};
 }
 
 /// `streams` has the new process's ends of the pipes. Returns 0 or an errno.
@@ -39,12 +54,8 @@ int spawn(std::vector<std::string> &words, const RemoteProcess &streams, RemoteU
   posix_spawn_file_actions_init(&files);
   posix_spawnattr_t attributes{};
   posix_spawnattr_init(&attributes);
-  if (use == RemoteUse::session) {
-    posix_spawn_file_actions_adddup2(&files, streams.input.number(), STDIN_FILENO);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
-  } else {
-    posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  }
+  if (use == RemoteUse::change) posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
+  posix_spawn_file_actions_adddup2(&files, streams.input.number(), STDIN_FILENO);
   posix_spawn_file_actions_adddup2(&files, streams.output.number(), STDOUT_FILENO);
   posix_spawn_file_actions_adddup2(&files, streams.error.number(), STDERR_FILENO);
   std::vector<char *> argv(words.size() + 1);
@@ -57,12 +68,12 @@ int spawn(std::vector<std::string> &words, const RemoteProcess &streams, RemoteU
 
 }  // namespace
 
-std::expected<RemoteProcess, std::string> start_remote(const RemoteCommand &command, RemoteUse use) {
-  auto words = words_of(command, use);
+std::expected<RemoteProcess, std::string> start_remote_shell(const Host &host, RemoteUse use) {
+  auto words = words_of(host, use);
   RemoteProcess ours;
   RemoteProcess theirs;
   const bool has_pipes = make_pipe(ours.output, theirs.output) && make_pipe(ours.error, theirs.error) &&
-                         (use != RemoteUse::session || make_pipe(theirs.input, ours.input));
+                         make_socket_pair(theirs.input, ours.input);
   if (const int failed = has_pipes ? spawn(words, theirs, use, ours.pid) : errno; failed != 0)
     return std::unexpected(base::format("cannot run {}: {}", words.front(), base::errno_text(failed)));
   return ours;

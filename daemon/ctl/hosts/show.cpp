@@ -30,12 +30,16 @@ echo "keepalived has written no $file" >&2
 exit 1)sh";
 
 std::vector<NodeAnswer> ask_hosts(const Invocation &invocation) {
-  auto nodes = survey(invocation);
-  const auto dumps = run_on_some(nodes, ssh_timeout, [&](const SurveyedNode &node) {
-    // The dump comes from the system's daemon, so it is no fallback for a daemon that -s selects.
-    const bool may_be_keepalived = node.is_reached && !node.page && invocation.socket.empty();
-    return may_be_keepalived ? as_root(script_command(dump_script)) : "";
-  });
+  RemoteShells shells;
+  auto nodes = survey(invocation, shells);
+  const auto dumps = run_on_some(
+      nodes, ssh_timeout,
+      [&](const SurveyedNode &node) {
+        // The dump comes from the system's daemon, so it is no fallback for a daemon that -s selects.
+        const bool may_be_keepalived = node.is_reached && !node.page && invocation.socket.empty();
+        return may_be_keepalived ? as_root(script_command(dump_script)) : "";
+      },
+      shells);
   std::vector<NodeAnswer> answers;
   for (const auto &[node, dump] : std::views::zip(nodes, dumps)) {
     auto &answer = answers.emplace_back(NodeAnswer{node.host.name, std::move(node.page), node.why});

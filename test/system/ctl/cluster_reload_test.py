@@ -1,72 +1,16 @@
-"""`keepalivedctl -H ... reload` over OpenSSH. lb1 is the master, and the operator types there."""
+"""`keepalivedctl -H ... reload` over OpenSSH: its order and its refusals."""
 
-import json
 import signal
 
 import pytest
 
 from lab import balancer, config, ssh_site
-from lab.daemon import CONFIG
 from lab.ipvs_stand_in import IpvsStandIn
 from lab.namespace import only_child, signal_each
+from system.support.reload_site import OTHER_VIP, TRACK, VIP, Site, check, files, password, states
 from system.support.ssh_cluster import CTL, Cluster
 
 pytestmark = [pytest.mark.extra_tools, pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))]
-VIP, OTHER_VIP = "10.9.0.100", "10.9.0.101"
-TRACK = config.block("track_script", "chk")
-
-
-def password(word):
-    return config.block("authentication", "auth_type PASS", f"auth_pass {word}")
-
-
-def check(command, *lines):
-    return config.block("vrrp_script chk", f'script "{command}"', *lines)
-
-
-def files(*lines, before="", vips=(VIP,)):
-    """Returns the function that gives the file of node 1, 2, ..."""
-    addresses = config.block("virtual_ipaddress", *(f"{vip}/24" for vip in vips))
-    return lambda number: before + config.instance(f"priority {200 - 50 * number}", "advert_int 1", *lines, addresses)
-
-
-class Site(Cluster):
-    """A cluster that works. `moves` lists what happens to the VIP from then on."""
-
-    def __init__(self, lab, binaries, file_of, count=2, **how):
-        super().__init__(lab, binaries, *["ours"] * count, binds=how.pop("binds", lambda number: {}))
-        self.hosts = ",".join(node.name for node in self.nodes)
-        self.start(*(file_of(node.number) for node in self.nodes), **how)
-        for node in self.nodes[1:]:
-            node.daemon.wait_logged("follows")
-        self.origin.wait_holds(VIP)
-        for node in self.nodes:
-            node.addresses.changes.clear()
-
-    def edit(self, file_of, nodes=None):
-        for node in nodes or self.nodes:
-            node.namespace.write(CONFIG, file_of(node.number))
-
-    def reload(self, *words, hosts=None):
-        return self.begin(hosts or self.hosts, "reload", *words).result(within=140)
-
-    def report(self, *words, hosts=None):
-        status, text = self.reload("--json", *words, hosts=hosts)
-        report = json.loads(text)
-        assert status == (0 if report["ok"] else 1), text
-        return report
-
-    def reloaded(self):
-        self.origin.lab.watch.drain()
-        return [node.name for node in self.nodes if node.daemon.logged("Reload complete")]
-
-    def moves(self):
-        self.origin.lab.watch.drain()
-        return [(node.name, change.added) for node in self.nodes for change in node.addresses.changes if change.address == VIP]
-
-
-def states(report):
-    return [node["state"] for node in report["nodes"]]
 
 
 @pytest.mark.parametrize("count", [2, 3])
@@ -80,7 +24,7 @@ def test_a_new_vip_reaches_the_backups_first(lab, binaries, count):
     status, text = site.reload()
     assert status == 0 and text.endswith(f"lb2: reloaded\nlb1: reloaded\nThe new file runs on {site.hosts.replace(',', ', ')}.\n"), text
     site.origin.wait_holds(OTHER_VIP)
-    assert site.moves() == []
+    assert site.moves() == [] and site.copies() == []
 
 
 @pytest.mark.parametrize("count", [2, 3])
@@ -89,7 +33,7 @@ def test_a_new_check_that_fails_stops_at_the_first_backup_also_in_a_second_run(l
     site.edit(files(TRACK, before=check("/bin/false")))
     status, text = site.reload()
     last = site.nodes[-1].name
-    assert status == 1 and f"{last} is CRITICAL with the new file" in text and f"The new file runs on {last}.\n" in text, text
+    assert status == 1 and f"{last} is CRITICAL: VI_1" in text and f"-H {site.hosts} reload --force" in text, text
     assert site.report()["result"] == "node_critical"
     assert site.reloaded() == [last] and site.moves() == []
     site.edit(files(TRACK, before=check("/bin/true", "rise 2")))
@@ -106,16 +50,16 @@ def test_a_new_password_reaches_all_nodes_together_although_a_login_is_slow(lab,
     assert site.moves() == []
 
 
-def test_an_edited_check_gets_the_time_to_reach_its_verdict_and_an_interrupt_says_how_far_it_got(lab, binaries):
-    site = Site(lab, binaries, files(TRACK, before=check("/bin/true", "interval 4", "fall 4")))
-    site.edit(files(TRACK, before=check("/bin/false", "interval 4", "fall 4")))
+def test_an_edited_check_gets_the_time_to_reach_its_verdict_and_an_interrupt_undoes_it(lab, binaries):
+    site = Site(lab, binaries, files(TRACK, before=check("/bin/true", "interval 3", "fall 3")))
+    site.edit(files(TRACK, before=check("/bin/false", "interval 3", "fall 3")))
     command = site.begin(site.hosts, "reload")
-    command.wait_output("lb2: waiting up to 90 s")
+    command.wait_output("waiting for the checks of lb2")
     signal_each([only_child(command.pid)], signal.SIGINT)
     status, text = command.result()
-    assert status == 1 and "interrupted.\nThe new file runs on lb2.\nThe new file does not run on lb1.\nNext: " in text, text
+    assert status == 1 and "interrupted.\nThe edit is undone. The last good copy runs on lb1, lb2," in text, text
     report = site.report()
-    assert (report["result"], report["nodes"][1]["checks"][0]["state"]) == ("node_critical", "failed"), report
+    assert (report["result"], report["nodes"][1]["checks"][0]["state"]) == ("check_fails", "failed"), report
     assert site.reloaded() == ["lb2"] and site.moves() == []
 
 
@@ -126,13 +70,13 @@ def test_maintenance_of_the_backup_does_not_hide_a_check_that_fails(lab, binarie
     assert site.report()["result"] == "node_critical" and site.reloaded() == ["lb2"]
 
 
-def test_a_check_that_fails_only_on_a_master_without_a_backup_is_reported_as_an_outage(lab, binaries):
+def test_a_check_that_fails_only_on_a_master_without_a_backup_is_undone(lab, binaries):
     site = Site(lab, binaries, files())
     site.nodes[1].run(CTL, "maintenance", "on")
     site.edit(files(TRACK, before=check("/bin/false")), site.nodes[:1])
-    assert "lb1: warning: if a changed check fails here, none of these nodes can take over VI_1" in site.reload("--dry-run")[1]
     status, text = site.reload()
-    assert status == 1 and f"None of these nodes holds {VIP}/24" in text and "end the maintenance" in text, text
+    assert status == 1 and f"each VIP has one holder is broken: no node holds {VIP}" in text and "Still wrong" not in text, text
+    assert site.moves() == [("lb1", False), ("lb1", True)]
 
 
 def test_a_foretold_fault_of_a_master_without_a_backup_changes_nothing(lab, binaries):
@@ -149,8 +93,8 @@ def test_a_warning_or_an_older_fault_stops_nothing(lab, binaries):
     broken = config.instance("priority 10", config.block("track_interface", "down0"), config.block("virtual_ipaddress", OTHER_VIP),
                              name="VI_2", vrid=52)
     dynamic = config.block("global_defs", "dynamic_interfaces") + broken
-    site = Site(lab, binaries, files(before=dynamic))
-    site.edit(files(TRACK, before=check("/bin/false", "weight -10") + dynamic))
+    site = Site(lab, binaries, files(TRACK, before=check("/bin/false", "weight -60") + dynamic))
+    site.edit(files(TRACK, before=check("/bin/false again", "weight -60") + dynamic))
     status, text = site.reload()
     assert status == 0 and "lb2: warning: the check chk fails" in text and site.moves() == [], text
     assert "lb1: warning: it is still CRITICAL: VI_2 is in fault" in text and "Next: The cluster is still not healthy" in text, text
@@ -188,8 +132,56 @@ def test_nothing_changes_unless_every_node_can_take_part(lab, binaries):
     assert status == 1 and "did you mean `priority`" in text and "lb2 would refuse its file" in text, text
     site.edit(files(password("new")))
     site.rewrite_answers(site.nodes[1], r's/,"checks":\{[^}]*\}//')
-    assert site.report()["result"] == "unsupported_node"
+    assert site.report("--force")["result"] == "unsupported_node"
     assert site.reloaded() == []
+
+
+def test_a_node_that_cannot_undo_is_refused_by_name_unless_the_edit_is_forced(lab, binaries):
+    site = Site(lab, binaries, files())
+    site.edit(files(vips=(VIP, OTHER_VIP)))
+    site.wrap_ctl(site.nodes[1], """[ "$1" != /internal/node ] || exit 2\n$real "$@" | sed 's/,"can_undo":true//'""")
+    status, text = site.reload()
+    assert status == 1 and "lb2 runs a release" in text and "cannot undo" in text and site.reloaded() == [], text
+    assert site.report("--force")["result"] == "done" and site.running() == ["file", "file"]
+
+
+def test_a_new_error_between_the_files_is_refused_and_an_old_one_is_not(lab, binaries):
+    weak = check("/bin/true", "weight -10")
+    site = Site(lab, binaries, files(TRACK, before=weak))
+    site.edit(files(TRACK, before=weak, vips=(VIP, OTHER_VIP)), site.nodes[:1])
+    report = site.report()
+    assert report["result"] == "new_error" and OTHER_VIP in report["reasons"][0] and site.reloaded() == [], report
+    site.edit(files(TRACK, before=weak, vips=(VIP, OTHER_VIP), step=40))
+    assert site.report()["result"] == "done"
+
+
+def test_only_the_new_warnings_of_a_file_are_printed(lab, binaries):
+    old = "include /nowhere/old.conf\n"
+    site = Site(lab, binaries, files("nopreempt", "nopreempt", before=old))
+    site.edit(files("nopreempt", "nopreempt", "garp_master_delay 3", "garp_master_delay 4", before=old + "include /nowhere/new.conf\n"))
+    status, text = site.reload("--dry-run")
+    warnings = [line for line in text.splitlines() if line.startswith("lb2: ") and ": warning: " in line]
+    assert status == 0 and len(warnings) == 2 and "new.conf" in warnings[0] and "garp_master_delay" in warnings[1], text
+
+
+def test_the_dry_run_tells_the_time_of_an_election(lab, binaries):
+    site = Site(lab, binaries, files())
+    site.edit(files(vrid=52))
+    assert "The edit costs an election: its VIPs do not answer for about 3.4 s.\n" in site.reload("--dry-run")[1]
+    assert "after an election of 3.4 s" in site.origin.run(CTL, "reload", "--dry-run")
+    assert site.report()["result"] == "done" and site.moves() == [("lb1", False), ("lb1", True)]
+
+
+def test_a_vip_is_not_removed_from_its_clients_nor_taken_from_another_host(lab, binaries):
+    site = Site(lab, binaries, files(vips=(VIP, OTHER_VIP)))
+    site.edit(files(vips=(VIP, OTHER_VIP, "10.9.0.3")))
+    printer = lab.node("printer")
+    assert site.report()["result"] == "address_in_use"
+    site.edit(files())
+    with site.listen(site.origin), site.connect(printer, OTHER_VIP):
+        assert site.report()["result"] == "has_clients" and site.reloaded() == []
+    status, text = site.reload()
+    assert status == 0 and f"not verified: {OTHER_VIP}: all files drop it" in text, text
 
 
 def test_nothing_changes_beside_keepalived(lab, binaries):
@@ -211,25 +203,14 @@ def test_key_files_that_differ_change_nothing(lab, binaries):
 
 
 @pytest.mark.lengthy
-def test_a_backup_that_was_not_named_is_reported_when_it_becomes_a_second_master(lab, binaries):
+def test_a_backup_that_was_not_named_undoes_the_edit_when_it_becomes_a_second_master(lab, binaries):
     site = Site(lab, binaries, files(password("old")), 3)
     site.edit(files(password("new")))
     status, text = site.reload(hosts="lb1,lb2")
-    assert status == 1 and "lb1 is CRITICAL" in text and "10.9.0.3" in text and "a node that --hosts lacks" in text, text
+    assert status == 1 and "lb1 is CRITICAL" in text and "10.9.0.3" in text and "The edit is undone" in text, text
+    site.nodes[2].wait_lacks(VIP)
     report = site.report()
     assert (report["result"], report["next"]) == ("done", ""), report
-    site.nodes[2].wait_lacks(VIP)
-
-
-def test_a_backup_that_dies_halfway_leaves_the_master_its_old_file(lab, binaries):
-    site = Site(lab, binaries, files())
-    site.edit(files(TRACK, before=check("/bin/sleep 60", "interval 80")))
-    command = site.begin(site.hosts, "reload")
-    command.wait_output("lb2: waiting")
-    site.nodes[1].run("ip", "link", "set", "admin", "down")
-    status, text = command.result(within=60)
-    assert status == 1 and "lb2 cannot be reached" in text and "runs on lb2.\nThe new file does not run on lb1.\n" in text, text
-    assert site.reloaded() == ["lb2"] and site.moves() == []
 
 
 def test_a_check_that_stops_keepalived_does_not_reach_the_master(lab, binaries):
@@ -238,7 +219,7 @@ def test_a_check_that_stops_keepalived_does_not_reach_the_master(lab, binaries):
         node.namespace.write("/run/lab/stop", "#!/bin/sh\nkill $(cat /run/keepalived.pid)\n", 0o755)
     site.edit(files(TRACK, before=check("/run/lab/stop", "user root")))
     status, text = site.reload()
-    assert status == 1 and "Next: Do not reload or restart keepalived on lb1. " in text, text
+    assert status == 1 and "The last good copy runs on lb1," in text and "returns on lb2" in text, text
     assert "lb1" not in site.reloaded() and site.moves() == []
 
 
@@ -248,19 +229,22 @@ def test_a_daemon_that_stops_before_its_reload_has_ended_is_lost_and_has_refused
     # The suspended child keeps the reload open. Without --force, it would prevent the reload.
     site.wrap_ctl(backup, '[ "$*" = "reload --json" ] || exec $real "$@"\nkill -STOP $(cat /run/vrrp.pid)\nexec $real "$@" --force')
     site.edit(files(vips=(VIP, OTHER_VIP)))
-    command = site.begin(site.hosts, "reload")
+    command = site.begin(site.hosts, "reload", "--force")
     backup.daemon.wait_logged("Reloading", 60)
     backup.daemon.signal(signal.SIGTERM)
     status, text = command.result()
     assert status == 1 and "lb2 has stopped during its reload.\n" in text and "refused" not in text, text
-    assert "Next: Do not reload or restart keepalived on lb1. " in text and site.reloaded() == [], text
+    assert "It is unknown which file runs on lb2.\n" in text and site.reloaded() == [], text
 
 
-def test_a_connection_that_breaks_at_the_reload_is_opened_again(lab, binaries):
+@pytest.mark.parametrize("options", [(), ("--force",)], ids=["trial", "forced"])
+def test_a_connection_that_breaks_at_the_reload_is_opened_again(lab, binaries, options):
     site = Site(lab, binaries, files(password("old")))
-    site.wrap_ctl(site.nodes[1], 'if [ "$*" = "reload --json" ] && mkdir /run/lab/once; then kill -KILL 0; fi\nexec $real "$@"')
+    site.wrap_ctl(site.nodes[1], """request=$(cat)
+case "$* $request" in "reload --json "|*'"load"'*) ! mkdir /run/lab/once || kill -KILL 0 ;; esac
+printf %s "$request" | $real "$@" """)
     site.edit(files(password("new")))
-    assert site.report()["result"] == "done" and site.nodes[1].namespace.path("/run/lab/once").exists()
+    assert site.report(*options)["result"] == "done" and site.nodes[1].namespace.path("/run/lab/once").exists()
 
 
 @pytest.mark.parametrize("rule", ["true", '[ "${1##*/}" = keepalivedctl ]'], ids=["all", "only-keepalivedctl"])
@@ -289,7 +273,7 @@ def test_directors_stop_at_a_check_that_empties_the_service_and_go_on_if_one_ser
     site = Site(lab, binaries, lambda number: director(22, "172.31.2.2:80")(number), binds=with_table, prefix=balancer.PRELOADED)
     site.edit(director(23, "172.31.2.2:80"))
     status, text = site.reload()
-    assert status == 1 and "lb2 is CRITICAL with the new file" in text and "lost its quorum" in text, text
+    assert status == 1 and "lb2 is CRITICAL" in text and "lost its quorum" in text and f"not verified: {VIP}" in text, text
     assert site.reloaded() == ["lb2"] and kernels[1].servers(f"tcp {VIP}:80") == {"172.31.2.2:80": 1}
     site.edit(director(22, "172.31.2.2:80", "127.0.1.2:80"))
     status, text = site.reload()

@@ -1,5 +1,6 @@
 """keepalivedctl doctor names the cause of a split brain, and the daemon finds the commonest ones unasked."""
 
+import contextlib
 import json
 import socket
 
@@ -7,6 +8,7 @@ import pytest
 
 from lab import config
 from lab.daemon import CONFIG, OPTIONS, READ_ONLY
+from lab.echo_client import EchoClient
 from system.support.doctor_setups import MODES, V4, V6, FaultyPair, case, ctl, doctor, drop_adverts, with_ctl
 from system.support.reload_walks import WALKS
 from system.support.vmac_cases import CASES
@@ -235,3 +237,26 @@ def test_another_host_with_the_vip_is_a_warning_until_it_releases_it(lab, node):
     assert ctl(node, "health")[0] == 1 and node.holds("10.9.0.100")
     stranger.run("ip", "address", "del", "10.9.0.100/32", "dev", "eth0")
     lab.watch.until(lambda: ctl(node, "health")[0] == 0, 20, "the next examination finds nothing")
+
+
+@pytest.mark.parametrize("protocol", [V4, V6], ids=["ipv4", "ipv6"])
+def test_a_neighbour_that_still_sends_to_a_backup_is_named(lab, binaries, protocol):
+    pair = FaultyPair(lab, binaries, protocol, ())
+    for node, priority in ((pair.a, 200), (pair.b, 100)):
+        node.start(config.pair(protocol, node.number, priority)).wait_state("MASTER" if node is pair.a else "BACKUP")
+    router = lab.node("router")
+    with contextlib.closing(EchoClient(router.namespace, protocol.virtual_address, 0.05)):
+        assert doctor(pair.b)[1] == []
+        backup, sender = (node.run("ip", "-brief", "link", "show", "eth0").split()[2] for node in (pair.b, router))
+        router.run("ip", "neighbour", "replace", protocol.virtual_address, "dev", "eth0", "lladdr", backup, "nud", "permanent")
+        status, names, report = doctor(pair.b)
+    assert (status, names) == (1, ["sent-to-old-master"]) and report["findings"][0]["text"].startswith(sender), report
+
+
+@pytest.mark.parametrize(("vip", "is_noted"), [
+    ("10.9.0.100/25", True), ("10.9.0.100/24", False), ("10.9.0.100/32", False), ("192.0.2.10/24", False),
+    ("fd00:9::100/64", True), ("fd00:9::100/64 preferred_lft 0", False)])
+def test_a_master_whose_connections_leave_from_the_vip_gets_a_note(node, vip, is_noted):
+    node.start(config.whole(config.instance("advert_int 0.2", config.block("virtual_ipaddress", vip))))
+    node.wait_holds(vip.split("/")[0])
+    assert ("sends-from-vip" in [note.get("name") for note in doctor(node)[2]["notes"]]) == is_noted

@@ -3,6 +3,7 @@
 import csv
 import json
 import re
+import shutil
 
 import pytest
 
@@ -58,7 +59,7 @@ def test_check_compares_nested_includes_under_the_names_of_the_hosts(pair):
     assert status == 1 and re.search(r"^lb2:/run/lab/conf.d/../more/y.inc:\d+:\d+: error: ", text, re.MULTILINE), text
     assert "virtual_router_id 53, but 52 on lb1" in text, text
     status, text, _ = pair.ctl("lb1,lb2", "check", "--json")
-    assert status == 1 and "lb1:/run/lab/conf.d/../more/y.inc" in text
+    assert status == 1 and json.loads(text)["summary"]["errors"] == 1 and "lb1:/run/lab/conf.d/../more/y.inc" in text
 
 
 def test_check_fails_for_a_script_that_only_the_other_host_lacks(pair):
@@ -68,8 +69,58 @@ def test_check_fails_for_a_script_that_only_the_other_host_lacks(pair):
     text = config.block("vrrp_script web", "script /run/lab/check") + text.replace("state BACKUP", "track_script {\nweb\n}")
     for node in pair.nodes:
         node.namespace.write(CONFIG, text)
-    status, _, remarks = pair.ctl("lb1,lb2", "check")
-    assert status == 1 and "check on lb2 says" in remarks and "/run/lab/check" in remarks and "on lb1" not in remarks, remarks
+    status, text, remarks = pair.ctl("lb1,lb2", "check")
+    assert status == 1 and "on lb2, the check fails" in remarks and "on lb1" not in remarks, remarks
+    assert re.findall(r"(?m)^(lb\d):\S+ warning: .*/run/lab/check.*\n.*script /run/lab/check\n +\^~+\n", text) == ["lb2"], text
+
+
+def test_check_shows_a_warning_that_only_the_host_can_give(pair):
+    pair.start()
+    for node in pair.nodes:
+        node.namespace.write(CONFIG, FILE.replace(VIP, "10.9.0.2"))
+    findings = json.loads(pair.ctl("lb1,lb2", "check", "--json")[1])["findings"]
+    assert [(one["file"], one["line"]) for one in findings if one["id"] == "vip-is-only-address"] == [(f"lb2:{CONFIG}", 12)], findings
+
+
+def test_show_has_the_version_of_each_node_and_the_health_of_all(pair):
+    pair.start()
+    pair.rewrite_answers(pair.nodes[1], r's/"daemon":\{"version":"[^"]*"/"daemon":{"version":"0.0.9"/')
+    assert re.search(r"\nversions: lb1 [\d.]+, lb2 0.0.9\n$", pair.ctl("lb1,lb2,away", "show")[1])
+    page = json.loads(pair.ctl("lb1,lb2,away", "show", "--json")[1])
+    assert ([node["version"] for node in page["nodes"][1:]], page["health"]) == (["0.0.9", None], "warning")
+
+
+@pytest.mark.parametrize("shell", ["fish", "tcsh"])
+def test_the_login_shell_need_not_be_a_posix_shell(pair, shell):
+    if not shutil.which(shell):
+        pytest.skip(f"{shell} is not installed")
+    pair.start()
+    pair.nodes[1].namespace.write("/etc/passwd", f"root:x:0:0::/:{shutil.which(shell)}\nsshd:x:99:99::/run/sshd:/bin/false\n")
+    results = [pair.ctl("lb1,lb2", command) for command in ("health", "events", "check", "doctor", "reload")]
+    assert [(status, remarks) for status, _, remarks in results] == [(0, "")] * 5, results
+
+
+@pytest.mark.parametrize("command", ["health", "reload"])
+@pytest.mark.parametrize(("redirection", "limit"), [("", "64 MiB on standard output"), (">&2", "1 MiB on standard error")])
+def test_a_node_that_prints_without_end_is_named_with_the_limit(pair, command, redirection, limit):
+    pair.start(FILE)
+    pair.origin.namespace.write(f"{ssh_site.BIN}/ssh", f"#!/bin/sh\nexec yes {redirection}\n", 0o755)
+    status, text, _ = pair.ctl("lb1,lb2", command)
+    assert status == 1 and f"it has printed more than {limit}" in text, text
+
+
+@pytest.mark.parametrize("redirection", ["2>/dev/null", "2>&1"])
+def test_a_login_may_redirect_standard_error(pair, redirection):
+    pair.start()
+    pair.nodes[1].namespace.write(f"{ssh_site.HOME}/.bashrc", f"exec {redirection}\n")
+    assert [pair.ctl("lb1,lb2", command)[0] for command in ("health", "check")] == [0, 0]
+
+
+def test_a_key_with_a_forced_command_suffices_for_health(pair):
+    pair.start()
+    allowed = pair.nodes[1].namespace.path(f"{ssh_site.HOME}/key.pub")
+    allowed.write_text('command="keepalivedctl show --json" ' + allowed.read_text())
+    assert pair.ctl("lb1,lb2", "health") == (0, "OK, 1 address has one master\n", "")
 
 
 def test_check_reads_the_default_file_of_a_node_whose_daemon_is_stopped(pair):

@@ -103,6 +103,27 @@ TEST_CASE("a fault or a better router resets connections only in the mode always
   CHECK_FALSE(pair.due());
 }
 
+TEST_CASE("the way back of a failover or maintenance resets connections too, also in a sync group") {
+  const auto mode = GENERATE(Mode::automatic, Mode::off);
+  const auto [away, back] = GENERATE(
+      table<Command, Command>({{Command::failover, Command::back}, {Command::maintenance, Command::end_maintenance}}));
+  Pair pair{mode, {grouped("priority 150"), grouped("priority 100")}};
+  pair.execute({.kind = away});
+  CHECK_FALSE(pair.cluster.node(1).reset_time(0));
+  pair.execute({.kind = back});
+  for (const std::size_t member : {0U, 1U})
+    CHECK(pair.cluster.node(1).reset_time(member).has_value() == (mode == Mode::automatic));
+}
+
+TEST_CASE("a router that returns without having resigned resets no connections, even if it has resigned before") {
+  Pair pair{Mode::automatic, {checked(150, "weight -60"), checked(100, "weight -60")}};
+  pair.execute({.kind = Command::maintenance});
+  pair.execute({.kind = Command::end_maintenance});
+  pair.inject(Incident::script_fails, 0);
+  pair.inject(Incident::script_recovers, 0);
+  CHECK_FALSE(pair.cluster.node(1).reset_time(0));
+}
+
 TEST_CASE("a failover without a successor resets no connections, not even at a later fault") {
   Pair pair{Mode::automatic};
   pair.inject(Incident::dies, 1);

@@ -69,6 +69,9 @@ TEST_CASE("each mistake on the command line is named") {
   CHECK(complaint({"-H", "-oProxyCommand=x"}) == "keepalivedctl: --hosts takes HOST,..., not '-oProxyCommand=x'");
   CHECK(complaint({"-H", "lb1,lb2", "failover"}) ==
         "keepalivedctl: failover does not support --hosts; run: ssh lb1 keepalivedctl failover");
+  CHECK(complaint({"-H", "ops@lb1", "maintenance", "on", "--for", "2h", "a b"}) ==
+        "keepalivedctl: maintenance does not support --hosts; run: "
+        R"(ssh ops@lb1 sudo keepalivedctl maintenance --for=2h on ''\''a b'\''')");
   CHECK(complaint({"-H", "lb1,lb2", "reload", "--dry-run", "x"}) ==
         "keepalivedctl: reload --dry-run x does not support --hosts; run: ssh lb1 keepalivedctl reload --dry-run x");
   CHECK(complaint({"-H", "lb1,lb2", "events", "-f"}) ==

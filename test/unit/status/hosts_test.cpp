@@ -64,6 +64,10 @@ TEST_CASE("the network is not blamed without evidence") {
   SECTION("the receiver's link is down") { instance_of(receiver).examined = false; }
   SECTION("the sender has become backup") { instance_of(sender).state = vrrp::State::backup; }
   SECTION("both have the same address") { instance_of(receiver).sources = instance_of(sender).sources; }
+  SECTION("the receiver has lost the address to which the adverts are sent") {
+    instance_of(sender).destinations = {address("10.0.0.2")};
+    instance_of(receiver).has_source = false;
+  }
   SECTION("the receiver has an older release") { receiver.report.value().instances.reset(); }
   SECTION("the instances belong to different clusters") { instance_of(receiver).vips = {address("10.0.0.200")}; }
   SECTION("NAT changes both addresses of unicast adverts") {

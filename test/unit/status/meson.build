@@ -15,6 +15,7 @@ unit_tests += {'status': {
     'override_files_test.cpp',
     'pinned_test.cpp',
     'preview_test.cpp',
+    'promises_test.cpp',
     'record_test.cpp',
     'recording_fields_test.cpp',
     'released_records_test.cpp',

@@ -1,5 +1,8 @@
 #include "daemon/ctl/hosts/reload_order.hpp"
 
+#include <array>
+#include <ranges>
+
 #include "base/format.hpp"
 #include "catch.hpp"
 #include "daemon/ctl/hosts/reload_report.hpp"
@@ -67,8 +70,7 @@ TEST_CASE("a node that runs its file already is watched for the checks that the 
   nodes[2].preview.checks = new_check("own");
   const auto order = ctl::choose_order(nodes);
   CHECK(order.steps == Steps{{1}, {2}, {0}});
-  CHECK(ctl::checks_to_watch(nodes, order, 0).trackers.size() == 2);
-  CHECK(ctl::checks_to_watch(nodes, order, 2).trackers.size() == 1);
+  CHECK(ctl::changed_checks(nodes).trackers.size() == 2);
 }
 
 TEST_CASE("all nodes change together if the adverts of one change, or may change") {
@@ -105,17 +107,6 @@ TEST_CASE("new adverts cannot be combined with a failure that the dry run forete
   SECTION("a fault") { preview.faults = {{.name = "VI_1", .was = "VI_1"}}; }
   SECTION("a quorum") { preview.services = {{.service = "web", .loses_quorum = true}}; }
   CHECK(risk(nodes) == Kind::would_fail);
-}
-
-TEST_CASE("a master whose trackers change is told if it has no backup") {
-  auto nodes = pair();
-  nodes[0].preview.checks = nodes[1].preview.checks = new_check("chk");
-  CHECK(ctl::instances_without_backup(nodes, 0).empty());
-  nodes[1].page.instances.front().state = vrrp::State::fault;
-  CHECK(ctl::instances_without_backup(nodes, 0) == std::vector<std::string>{"VI_1"});
-  CHECK(ctl::instances_without_backup(nodes, 1).empty());
-  nodes[0].preview.checks.reset();
-  CHECK(ctl::instances_without_backup(nodes, 0).empty());
 }
 
 TEST_CASE("a fault that the dry run foretells for a master needs a node that can take over") {
@@ -155,7 +146,6 @@ TEST_CASE("new adverts need each unicast peer among the nodes") {
       {{ip(22)}, {ip(22)}, true},
       {{}, {ip(22)}, false},
       {{ip(2), ip(3)}, {ip(2), ip(3)}, false},
-      {{ip(2), ip(3)}, {}, false},
   }));
   auto nodes = with_new_adverts(pair());
   nodes[0].page.instances.front().peers = before;
@@ -163,37 +153,62 @@ TEST_CASE("new adverts need each unicast peer among the nodes") {
   CHECK(risk(nodes) == (is_safe ? std::nullopt : std::optional{Kind::unnamed_node}));
 }
 
-TEST_CASE("a node that an earlier reload has left critical keeps the edit from the others") {
+TEST_CASE("a unicast peer that the edit removes is retired unless it is one of the nodes") {
+  using Peers = std::vector<base::IpAddress>;
+  const auto [before, after, retired] = GENERATE(table<Peers, Peers, Peers>({
+      {{ip(2), ip(3)}, {ip(2)}, {ip(3)}},
+      {{ip(2), ip(3)}, {ip(2), ip(4)}, {ip(3)}},
+      {{ip(2), ip(3)}, {}, {ip(3)}},
+      {{ip(1), ip(2)}, {}, {}},
+      {{ip(22)}, {ip(22)}, {}},
+  }));
+  auto nodes = with_new_adverts(pair());
+  nodes[0].page.instances.front().peers = before;
+  nodes[0].preview.instances.front().peers = after;
+  CHECK(ctl::retired_peers(nodes) == retired);
+}
+
+TEST_CASE("an election lasts until the quickest node of each VIP has taken over") {
   auto nodes = pair();
-  for (auto &one : nodes) {
-    one.page.time = 1000;
-    one.page.daemon.started = one.page.reload.succeeded_at = 100;
+  daemon::InstancePreview change{
+      .name = "VI_1", .new_addresses = {"10.0.0.9/24"}, .replaces = "VI_1", .keeps_peers = false};
+  std::optional expected{3.4};
+  SECTION("a new VRID") {}
+  SECTION("a new VMAC, whose VIP the peer takes over") {
+    change.keeps_peers = true;
+    expected.reset();
   }
-  auto &backup = nodes[1];
-  backup.preview.changes = 0;
-  backup.page.health = daemon::HealthLevel::critical;
-  backup.page.problems = {{daemon::HealthLevel::critical, "VI_1 is in fault"}};
-  CHECK_FALSE(risk(nodes));
-  backup.page.reload.succeeded_at = 900;
-  CHECK(ctl::find_risk(nodes) == ctl::ReloadRisk{Kind::critical_node, 1, "VI_1 is in fault"});
-  SECTION("unless its file has been edited again") { backup.preview.changes = 1; }
-  SECTION("unless the others have nothing to lose") { nodes[0].page.health = daemon::HealthLevel::critical; }
-  SECTION("unless the others were reloaded later") { nodes[0].page.reload.succeeded_at = 950; }
-  CHECK_FALSE(risk(nodes));
+  SECTION("a new VIP") {
+    change.replaces.reset();
+    expected.reset();
+  }
+  SECTION("a VIP that gets its own instance") {
+    change.replaces.reset();
+    for (auto &one : nodes) one.preview.instances = {{.name = "VI_0", .lost_addresses = change.new_addresses}};
+  }
+  for (const auto &[one, seconds] : std::views::zip(nodes, std::array{3.4, 3.6})) {
+    change.election = seconds;
+    one.preview.instances.push_back(change);
+  }
+  CHECK(ctl::election_time(nodes) == expected);
 }
 
 TEST_CASE("the last lines name the file of each node, and urge haste if the adverts differ") {
   using enum ctl::NodeState;
+  const ctl::Invocation invocation{.socket = "/run/a b.sock", .hosts = {"a", "ops@b"}};
   ctl::ClusterReload report{.result = ctl::ClusterResult::no_answer,
                             .mode = ReloadMode::one_by_one,
                             .nodes = {{"a", not_reloaded}, {"b", reloaded}, {"c", unknown}}};
   CHECK(ctl::closing_text(report) ==
         "The new file runs on b.\nThe new file does not run on a.\nIt is unknown which file runs on c.\n");
-  CHECK_THAT(ctl::next_step(report), has_substring("run this command again"));
-  report.result = ctl::ClusterResult::node_lost;
-  CHECK_THAT(ctl::next_step(report), Catch::Matchers::StartsWith("Do not reload or restart keepalived on a. "));
+  CHECK_THAT(ctl::next_step(report, invocation), has_substring("run this command again"));
   report.mode = ReloadMode::together;
-  CHECK_THAT(ctl::next_step(report), has_substring("At once, run 'keepalivedctl reload' on a, c,"));
+  CHECK_THAT(ctl::next_step(report, invocation), has_substring("can both be master. At once"));
+  report = {.result = ctl::ClusterResult::port_closed, .nodes = {{"a", undone}, {"b", returning}}, .undone = true};
+  CHECK_THAT(ctl::closing_text(report),
+             has_substring("copy runs on a, also") && has_substring("returns on b within 15 s"));
+  CHECK_THAT(ctl::next_step(report, invocation),
+             has_substring("keepalivedctl -s '/run/a b.sock' -H a,ops@b reload --force"));
 }
 
 }  // namespace reload_order_test
