@@ -13,6 +13,7 @@
 #include "daemon/ctl/doctor/actions.hpp"
 #include "daemon/ctl/help.hpp"
 #include "daemon/ctl/hosts/actions.hpp"
+#include "daemon/ctl/hosts/node_survey.hpp"
 #include "daemon/ctl/node/actions.hpp"
 #include "daemon/ctl/node/request.hpp"
 #include "daemon/ctl/query/actions.hpp"
@@ -218,13 +219,13 @@ std::string refused_with_hosts(const Command &command, const Invocation &invocat
 }
 
 /// Returns the command line that runs the command on one host. The remote shell reads each word once more.
-std::string ssh_advice(const Command &command, const std::string &host, std::span<const std::string> arguments,
+std::string ssh_advice(const Command &command, const Invocation &invocation, std::span<const std::string> arguments,
                        std::span<const base::GivenOption> options) {
   const auto twice = [](std::string_view word) { return base::for_shell(base::for_shell(word)); };
-  const bool needs_sudo = command.help.contains("requires root") && host.contains('@') && !host.starts_with("root@");
-  auto line = base::format("ssh {}{} keepalivedctl {}", base::for_shell(host), needs_sudo ? " sudo" : "", command.name);
+  const auto program = program_on({invocation.hosts.front()}, invocation, command.help.contains("requires root"));
+  auto line = base::format("{} {}", program, command.name);
   for (const auto &given : options)
-    if (const auto &option = option_table[given.row.value_or(0)]; option.letter != 'H')
+    if (const auto &option = option_table[given.row.value_or(0)]; option.letter != 'H' && option.letter != 's')
       line += base::format(" --{}{}", option.name, given.value.empty() ? "" : "=" + twice(given.value));
   for (const auto &argument : arguments) line += " " + twice(argument);
   return line;
@@ -244,7 +245,7 @@ Parsed select_command(Invocation invocation, std::vector<std::string> words, std
     return usage_error(base::format("{} does not take '{}'", command->name, words[command->max_arguments]));
   if (const auto command_line = refused_with_hosts(*command, invocation, words); !command_line.empty())
     return usage_error(base::format("{} does not support --hosts; run: {}", command_line,
-                                    ssh_advice(*command, invocation.hosts[0], words, given)));
+                                    ssh_advice(*command, invocation, words, given)));
   for (const auto &one : given)
     if (const auto &option = option_table[one.row.value_or(0)]; !command->takes(option.letter))
       return usage_error(base::format("{} does not take the option --{}", command->name, option.name));

@@ -161,11 +161,11 @@ class OutcomeBuilder {
   ReloadOutcome outcome_;
 };
 
-std::string check_line(const CheckOutcome &check) {
+std::string check_line(const CheckOutcome &check, std::string_view program) {
   const auto subject = base::format("the check {}{}", check.kind ? "" : "of ", check.name);
   const auto why = check.why.empty() ? "" : ": " + check.why;
-  const auto hint = check.kind == vrrp::TrackKind::script
-                        ? base::format("; 'keepalivedctl try {}' shows its output", base::for_shell(check.name))
+  const auto hint = check.kind == vrrp::TrackKind::script && !program.empty()
+                        ? base::format("; '{} try {}' shows its output", program, base::for_shell(check.name))
                         : "";
   switch (check.state) {
     case CheckState::not_run: return base::format("{} does not run here{}", subject, why);
@@ -227,13 +227,13 @@ std::string former_name(const daemon::InstancePreview &change) {
   return change.was.value_or(change.replaces.value_or(""));
 }
 
-std::vector<std::string> check_lines(const ReloadOutcome &outcome) {
+std::vector<std::string> check_lines(const ReloadOutcome &outcome, std::string_view program) {
   std::vector<std::string> lines;
   using enum CheckState;
   for (const auto state : {failed, failing, not_run, recovering, pending}) {
     std::vector<std::string> checks;
     for (const auto &check : outcome.checks)
-      if (check.state == state) checks.push_back(check_line(check));
+      if (check.state == state) checks.push_back(check_line(check, program));
     std::ranges::move(first_lines(std::move(checks), "such checks"), std::back_inserter(lines));
   }
   return lines;

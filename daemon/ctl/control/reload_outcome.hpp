@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/clock.hpp"
@@ -77,8 +78,9 @@ std::vector<const daemon::InstancePreview *> instances_with_election(const daemo
 /// Returns the name that an instance has before the reload; empty if it is new.
 std::string former_name(const daemon::InstancePreview &change);
 
-/// These return a sentence for each check that has not passed, and for each problem. Long lists are cut.
-std::vector<std::string> check_lines(const ReloadOutcome &outcome);
+/// These return a sentence for each check that has not passed, and for each problem. Long lists are cut. `program` is
+/// the command that runs keepalivedctl on the node; without it, there is no advice to try a check.
+std::vector<std::string> check_lines(const ReloadOutcome &outcome, std::string_view program = "keepalivedctl");
 std::vector<std::string> problem_lines(const std::vector<daemon::Problem> &problems);
 
 /// Returns "VI_1, VI_2", or for a long list its first names and the number of the others.

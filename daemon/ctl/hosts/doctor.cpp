@@ -1,5 +1,6 @@
 // keepalivedctl -H doctor: examines several nodes at the same time.
 
+#include <boost/algorithm/string/replace.hpp>
 #include <ranges>
 
 #include "base/format.hpp"
@@ -32,10 +33,7 @@ NodeExamination examination_of(const SurveyedNode &node, const std::optional<Rem
 }
 
 /// A node whose daemon does not answer, or that has a keepalivedctl of an earlier release, is left out.
-ClientView view_as_client(std::span<const SurveyedNode> nodes, const Invocation &invocation, RemoteShells &shells) {
-  std::vector<Host> hosts;
-  for (const auto &node : nodes)
-    if (node.page) hosts.push_back(node.host);
+ClientView view_as_client(std::vector<Host> hosts, const Invocation &invocation, RemoteShells &shells) {
   const AskAll ask = [&](const NodeRequest &request) {
     return ask_nodes(shells, invocation, hosts, std::vector(hosts.size(), request), slow_request_timeout);
   };
@@ -62,17 +60,22 @@ int doctor_of_hosts(const Invocation &invocation) {
         return node.has_keepalivedctl ? as_root(ctl_command(node.host, invocation, "doctor --json")) : "";
       },
       shells);
-  auto client = view_as_client(nodes, invocation, shells);
-  JointReport report{.answering = std::move(client.answering),
-                     .unanswered = std::move(client.unanswered),
-                     .check_command = joint_command(invocation, "check")};
+  JointReport report{.check_command = joint_command(invocation, "check")};
   std::vector<NodeAnswer> pages;
+  std::vector<Host> examined;
   for (std::size_t at = 0; at < nodes.size(); ++at) {
-    report.nodes.push_back(examination_of(nodes[at], runs[at]));
+    if (report.nodes.emplace_back(examination_of(nodes[at], runs[at])).report && nodes[at].page)
+      examined.push_back(nodes[at].host);
     pages.push_back({nodes[at].host.name, std::move(nodes[at].page)});
   }
+  auto client = view_as_client(std::move(examined), invocation, shells);
   report.findings = joint_causes(report.nodes, join(pages));
   report.findings.append_range(client.findings);
+  report.answering = std::move(client.answering);
+  report.unanswered = std::move(client.unanswered);
+  // A node does not know the names of the others.
+  for (auto &cause : report.findings)
+    boost::replace_all(cause.finding.help, "keepalivedctl -H HOST,... ", joint_command(invocation, ""));
   print(invocation.format == Format::text ? to_text(report) : record::to_json(report));
   if (report.has_error()) return exit_no;
   return report.is_complete() ? exit_yes : exit_no_answer;

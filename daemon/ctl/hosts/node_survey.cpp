@@ -131,6 +131,14 @@ std::string joint_command(const Invocation &invocation, std::string_view words) 
   return base::format("keepalivedctl {}-H {} {}", socket, base::for_shell(base::join(invocation.hosts, ",")), words);
 }
 
+std::string program_on(const Host &host, const Invocation &invocation, bool needs_root) {
+  const auto socket = base::for_shell(invocation.socket);
+  const bool is_other_user = host.name.contains('@') && !host.name.starts_with("root@");
+  return base::format("{}{}keepalivedctl{}", host.is_local ? "" : "ssh " + base::for_shell(host.name) + " ",
+                      needs_root && is_other_user ? "sudo " : "",
+                      invocation.socket.empty() ? "" : " -s " + (host.is_local ? socket : base::for_shell(socket)));
+}
+
 SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
   SurveyedNode node{.host = std::move(host)};
   node.has_keepalivedctl = run.status == exit_yes || run.status == exit_no_answer;

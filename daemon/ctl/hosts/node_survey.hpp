@@ -58,6 +58,9 @@ std::string ctl_command(const Host &host, const Invocation &invocation, std::str
 /// Returns the command with these words for all nodes, as the operator can paste it: "keepalivedctl -H lb1,lb2 doctor".
 std::string joint_command(const Invocation &invocation, std::string_view words);
 
+/// Returns the words with which the operator runs keepalivedctl on one node: "ssh ops@lb1 sudo keepalivedctl".
+std::string program_on(const Host &host, const Invocation &invocation, bool needs_root);
+
 /// Runs a command on each node for which `line_for` returns one. The results have the order of `nodes`.
 std::vector<std::optional<RemoteRun>> run_on_some(const std::vector<SurveyedNode> &nodes, base::Duration limit,
                                                   const std::function<std::string(const SurveyedNode &)> &line_for,

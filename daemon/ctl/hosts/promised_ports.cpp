@@ -64,13 +64,21 @@ class PortJudge {
   }
 
   void judge(const AnsweringPort &port, const VipRow &vip, const PortProbe &first) {
+    const auto term = term_of(vip);
+    const bool is_notified = !is_same_term(term, first) && before_.planned[term.holder].preview.notifies;
+    const auto count = judgement_.breaches.size();
+    judge_on_holder(port, vip, first,
+                    std::max<base::Duration>(is_notified ? notify_tolerance : breach_tolerance, now_.min_tolerance));
+    if (is_notified && judgement_.breaches.size() > count)
+      out_.await(base::format("{}, which a notify script of {} may open", endpoint_words(port.endpoint),
+                              before_.names[term.holder]));
+  }
+
+  void judge_on_holder(const AnsweringPort &port, const VipRow &vip, const PortProbe &first, base::Duration tolerance) {
     const auto &endpoint = port.endpoint;
     auto term = term_of(vip);
     const auto &name = before_.names[term.holder];
     const auto &holder = now_.nodes[term.holder];
-    const bool is_notified = !is_same_term(term, first) && before_.planned[term.holder].preview.notifies;
-    const auto tolerance =
-        std::max<base::Duration>(is_notified ? notify_tolerance : breach_tolerance, now_.min_tolerance);
     if (vip.instances[term.holder]->vip_traffic == vrrp::VipTraffic::refused && !port.has_clients)
       return out_.cannot_verify(endpoint.address, base::format("it has no_accept on {}", name));
     if (endpoint.port != any_port && !holder.ports.listens_at(endpoint)) {

@@ -6,6 +6,7 @@
 
 #include "base/format.hpp"
 #include "daemon/ctl/control/reload_remarks.hpp"
+#include "daemon/ctl/hosts/node_survey.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -102,7 +103,10 @@ void report_outcomes(ReloadSession &session, std::span<const std::size_t> nodes,
   }
   for (const auto node : nodes) {
     const auto &outcome = judgement.outcomes[node];
-    session.show(node, warning_lines(check_lines(outcome)));
+    // After an undo, the node would try its old check.
+    const bool stays = judgement.is_kept() || session.invocation.force;
+    const auto program = stays ? program_on(session.hosts[node], session.invocation, true) : "";
+    session.show(node, warning_lines(check_lines(outcome, program)));
     const auto passed = std::ranges::count(outcome.checks, CheckState::passed, &CheckOutcome::state);
     if (passed > 0 && passed == std::ssize(outcome.checks)) session.show(node, "its new and changed checks pass");
     for (const auto &line : problem_lines(outcome.still_critical))

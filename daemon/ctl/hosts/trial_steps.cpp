@@ -21,6 +21,11 @@ constexpr std::chrono::seconds recovery_tolerance{15};
 /// After the end of its lease, a node needs a moment to reload and to become reachable again.
 constexpr std::chrono::seconds self_undo_time{2};
 
+NodeState state_after_restart(const daemon::StatusPage &page) {
+  if (page.reload.undone) return NodeState::undone;
+  return page.reload.file_is_newer ? NodeState::unknown : NodeState::reloaded;
+}
+
 class Trial {
  public:
   Trial(ReloadSession &session, const ReloadOrder &order, const Baseline &baseline)
@@ -144,11 +149,19 @@ class Trial {
     return true;
   }
 
+  /// Only the status of a daemon that has been restarted tells what it runs.
+  void ask_restarted_nodes() {
+    if (std::ranges::any_of(nodes_.all(), [](const auto &node) { return node.is_in(TrialPhase::none); }))
+      nodes_.ask({.status = true});
+  }
+
   bool confirm() {
     is_confirming_ = true;
     complete({}, TrialAction::confirm, all_);
+    ask_restarted_nodes();
     const auto is_confirmed = [](const TrialNodes::Node &node) {
-      return node.is_in(TrialPhase::confirmed) || node.is_in(TrialPhase::superseded);
+      return node.is_in(TrialPhase::confirmed) || node.is_in(TrialPhase::superseded) ||
+             (node.is_in(TrialPhase::none) && state_after_restart(node.last.page) == NodeState::reloaded);
     };
     if (std::ranges::all_of(nodes_.all(), is_confirmed)) {
       for (auto &node : session_.report.nodes) node.state = NodeState::reloaded;
@@ -189,6 +202,7 @@ class Trial {
       await_lost_nodes(TrialAction::undo, all_, self_undo_time);
       if (!nodes_.end_of_lost_leases()) complete({}, TrialAction::undo, all_);
     }
+    ask_restarted_nodes();
     for (const auto node : all_) report_state(node);
     if (std::ranges::all_of(nodes_.all(), &TrialNodes::Node::has_answered)) watch_recovery();
   }
@@ -197,13 +211,12 @@ class Trial {
     auto &state = session_.report.nodes[node].state;
     const auto &trial = nodes_[node].last.trial;
     if (state == NodeState::unchanged) return;
-    if (!nodes_[node].has_answered() || trial.is_busy || trial.phase == TrialPhase::none) {
-      const bool has_restarted = nodes_[node].is_in(TrialPhase::none);
-      state = has_restarted ? NodeState::undone : NodeState::returning;
-      if (is_confirming_) state = NodeState::unknown;
+    if (!nodes_[node].has_answered() || trial.is_busy) {
+      state = is_confirming_ ? NodeState::unknown : NodeState::returning;
       return;
     }
     state = trial.phase == TrialPhase::undone ? NodeState::undone : NodeState::reloaded;
+    if (trial.phase == TrialPhase::none) state = state_after_restart(nodes_[node].last.page);
     if (trial.phase == TrialPhase::not_undone)
       session_.stop(session_.report.result, base::format("{} cannot undo the edit: {}", name(node), trial.why));
     if (trial.phase == TrialPhase::superseded)

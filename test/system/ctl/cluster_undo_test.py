@@ -7,13 +7,15 @@ import socket
 import pytest
 
 from lab import config, ssh_site
-from lab.daemon import BINARY, CONFIG, OPTIONS
+from lab.daemon import BINARY, CONFIG
+from lab.laboratory import project_root
 from lab.namespace import only_child, signal_each
 from system.support.reload_site import OTHER_VIP, PORT, PREVIOUS, TRACK, VIP, Site, add_filter, check, files, password, states
 from system.support.ssh_cluster import CTL
 
 pytestmark = [pytest.mark.extra_tools, pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))]
 FAILING = files(TRACK, before=check("/bin/false"))
+STORED = project_root() / "test/data/stored"
 SWAPPED = files(step=-50)
 # Makes a node wait before or after the first request that has this action, until the test lets it go on.
 PAUSE = """request=$(cat)
@@ -49,7 +51,7 @@ def test_a_move_behind_a_filter_is_undone_and_the_service_counts_no_connection(l
     site.edit(SWAPPED)
     with site.listen(site.nodes[0]) as first, site.listen(site.nodes[1]):
         report = site.report()
-        assert (report["result"], states(report), report["still_wrong"]) == ("port_closed", ["undone"] * 2, []), report
+        assert (report["result"], states(report), report["still_wrong"]) == ("port_closed", ["unchanged", "undone"], []), report
         assert report["ports"] == [{"address": VIP, "port": PORT}] and site.moves()[1] == ("lb1", True)
         site.nodes[1].run("nft", "flush ruleset")
         assert site.report()["result"] == "done" and site.nodes[1].holds(VIP)
@@ -59,13 +61,12 @@ def test_a_move_behind_a_filter_is_undone_and_the_service_counts_no_connection(l
     assert site.running() == ["file"] * 2 and site.copies() == []
 
 
-def test_a_port_that_the_new_holder_lacks_counts_only_if_it_has_clients(lab, binaries):
+def test_a_port_that_the_new_holder_lacks_counts_if_it_has_clients_unless_the_edit_is_forced(lab, binaries):
     site = Site(lab, binaries, files())
     site.edit(SWAPPED)
     with site.listen(site.origin), site.connect(site.nodes[1]):
         status, text = site.reload()
     assert status == 1 and f"nothing listens at TCP port {PORT} of {VIP} on lb2" in text, text
-    site.origin.run("ss", "--kill", "state", "all", "sport", str(PORT))
     assert site.reload("--force")[0] == 0 and site.nodes[1].holds(VIP)
 
 
@@ -102,6 +103,16 @@ def test_a_start_runs_the_copy_until_the_files_change_or_are_reloaded(lab, binar
     backup.daemon.stop()
     backup.start(FAILING(2) + "# another content\n").wait_state("FAULT")
     assert site.running() == ["file"] * 2 and site.copies() == []
+
+
+def test_a_copy_of_version_1_runs_in_place_of_its_files(lab, binaries):
+    node = lab.node("lb1", binaries["ours"], layers=("/var/lib",))
+    node.namespace.write(PREVIOUS, "", 0o600)
+    node.namespace.path(PREVIOUS).write_bytes((STORED / "version-1.previous").read_bytes())
+    node.namespace.write("/run/lab/key", "old" * 12, 0o600)
+    node.start((STORED / "version-1.previous-edit").read_text()).wait_logged("so the last good copy runs")
+    node.wait_holds(VIP)
+    assert not node.holds(OTHER_VIP)
 
 
 def test_the_copy_has_the_keys_of_auth_hmac(lab, binaries):

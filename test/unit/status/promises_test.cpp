@@ -66,7 +66,7 @@ struct Pair {
     std::swap(instance(0).priority, instance(1).priority);
   }
   void change_check() {
-    for (auto &node : before.planned) node.preview.checks = {.trackers = {{vrrp::TrackKind::script, "chk"}}};
+    for (auto &node : before.planned) node.preview.checks = daemon::ChangedChecks{.trackers = {{vrrp::TrackKind::script, "chk"}}};
   }
   void add_check() {
     change_check();

@@ -195,7 +195,9 @@ TEST_CASE("an election lasts until the quickest node of each VIP has taken over"
 
 TEST_CASE("the last lines name the file of each node, and urge haste if the adverts differ") {
   using enum ctl::NodeState;
-  const ctl::Invocation invocation{.socket = "/run/a b.sock", .hosts = {"a", "ops@b"}};
+  ctl::Invocation invocation;
+  invocation.socket = "/run/a b.sock";
+  invocation.hosts = {"a", "ops@b"};
   ctl::ClusterReload report{.result = ctl::ClusterResult::no_answer,
                             .mode = ReloadMode::one_by_one,
                             .nodes = {{"a", not_reloaded}, {"b", reloaded}, {"c", unknown}}};

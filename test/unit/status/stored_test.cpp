@@ -9,6 +9,7 @@
 #include "daemon/api/override_files.hpp"
 #include "daemon/api/recording_json.hpp"
 #include "daemon/config/configuration.hpp"
+#include "daemon/config/previous_config.hpp"
 #include "daemon/ctl/report/report.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/ipc/events.hpp"
@@ -58,6 +59,16 @@ TEST_CASE("the notify scripts that 8b6ba59a hands over are read") {
   CHECK(events[0].scripts.at(0).command.argv.back() == "50");
   CHECK((events[1].is_of_master && !events[1].started && events[1].occasion.state > events[0].occasion.state));
   CHECK(events[2].scripts.empty());
+}
+
+TEST_CASE("version 1 of the copy for an undo is read whole, and no part of it is") {
+  const auto bytes = data_file("stored/version-1.previous");
+  const auto stored = daemon::parse_previous_config(bytes).value();
+  CHECK(parser::load_snapshot(stored.source, {}).config.instances.at(0).name == "VI_1");
+  CHECK((stored.keys.at(0).path == "/run/lab/key" && stored.keys.at(0).content.starts_with("oldold")));
+  CHECK(stored.errors.size() == 1);
+  for (std::size_t size = 0; size < bytes.size(); ++size)
+    REQUIRE_FALSE(daemon::parse_previous_config(std::string_view{bytes}.substr(0, size)));
 }
 
 TEST_CASE("the snapshot in the handover dialogue has 32-bit numbers and counted strings") {
