@@ -18,6 +18,7 @@ from lab.selinux_policy import RULES, compile_policy, context
 from system.checkers import fetch_test
 from system.support.handovers import restart
 from system.support.keepalivedctl import CTL, ctl, output_of_ctl
+from system.support.reload_site import PREVIOUS
 from vm.kernel_director import Director
 
 SELINUX, PROGRAMS = pathlib.Path("/sys/fs/selinux"), pathlib.Path("/mnt")
@@ -27,6 +28,7 @@ UNCONFINED = str(PROGRAMS / "by-hand/keepalived")
 VIP, SECOND_VIP = config.V3.virtual_address, "10.9.0.101"
 HANDOVER = (*OPTIONS, "--handover=15")
 TIMEOUT = 30
+TRIAL = ("-H", "localhost", "reload")
 SCRIPT = config.block("vrrp_script chk", 'script "/usr/bin/test ! -e /run/lab/broken"', "timeout 10")
 TRACK_SCRIPT = config.block("track_script", "chk")
 WEB_CHECK = config.block("HTTP_GET", config.block("url", "path /"), "retry 0")
@@ -193,6 +195,25 @@ def test_with_the_module_commands_a_handover_and_maintenance_work_without_a_deni
     restart(node, configuration, OPTIONS)[1].wait_state("FAULT", TIMEOUT)
     output_of_ctl(node, "maintenance", "off")
     node.wait_holds(VIP, TIMEOUT)
+    assert denials() == set()
+
+
+def test_with_the_module_an_edit_is_confirmed_or_undone_and_a_start_runs_the_copy_without_a_denial(enforce):
+    """The oldest release allows the least."""
+    node = enforce(min(RULES))
+    start_master(node)
+    node.namespace.write(CONFIG, text(TRACK_SCRIPT, blocks=(SCRIPT,)))
+    assert "The new file runs on localhost" in output_of_ctl(node, *TRIAL)
+    node.lab.watch.poll(lambda: not list(node.namespace.path(PREVIOUS).parent.glob("previous*")), TIMEOUT, "the copy is removed")
+    harmful = text(TRACK_SCRIPT, blocks=(SCRIPT.replace("! -e", "-e"),))
+    node.namespace.write(CONFIG, harmful)
+    status, output, errors = ctl(node, *TRIAL)
+    assert status == 1 and "The edit is undone" in output + errors, output + errors
+    node.wait_holds(VIP, TIMEOUT)
+    assert node.namespace.path(PREVIOUS).stat().st_mode & 0o777 == 0o600
+    assert node.daemon.stop(TIMEOUT) == 0
+    node.wait_lacks(VIP, TIMEOUT)
+    start_master(node, harmful).wait_logged("the last good copy runs", TIMEOUT)
     assert denials() == set()
 
 

@@ -5,6 +5,7 @@ import pytest
 from lab import config
 from lab.daemon import CONFIG
 from system.support.doctor_setups import ctl, with_ctl
+from system.support.reload_site import PREVIOUS, TRACK, VIP, check
 
 USER, CAPABILITIES = 987, "+net_admin,+net_raw"
 AS_USER = ("setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", "--no-new-privs",
@@ -53,6 +54,28 @@ def test_check_repeats_that_the_daemon_cannot_run_a_script_of_another_user(node)
     wait_health(node, "/bin/false")
     status, output = ctl(node, "check")
     assert status == 0 and "the running daemon reports" in output and "/bin/false" in output
+
+
+def test_an_edit_is_confirmed_or_undone_and_a_start_runs_the_copy(node):
+    def tracking(command):
+        return "use_pid_dir\n" + config.whole(check(command), config.pair_instance(config.V3, 1, 100, TRACK))
+
+    copy = node.namespace.path(PREVIOUS)
+    node.start(PLAIN, prefix=AS_USER).wait_state("MASTER")
+    node.namespace.write(CONFIG, tracking("/bin/true"))
+    status, output = ctl(node, "-H", "localhost", "reload")
+    assert status == 0 and "The new file runs on localhost" in output, output
+    node.lab.watch.poll(lambda: not list(copy.parent.glob("previous*")), 10, "the copy is removed")
+    node.namespace.write(CONFIG, tracking("/bin/false"))
+    status, output = ctl(node, "-H", "localhost", "reload")
+    assert status == 1 and "The edit is undone" in output, output
+    node.wait_holds(VIP)
+    stored = copy.stat()
+    assert (stored.st_mode & 0o777, stored.st_uid, stored.st_gid) == (0o600, USER, USER)
+    assert node.daemon.stop() == 0
+    node.wait_lacks(VIP)
+    node.start(tracking("/bin/false"), prefix=AS_USER).wait_logged("the last good copy runs")
+    node.wait_holds(VIP)
 
 
 def test_root_restores_only_the_sysctls_that_a_daemon_changes(node):
