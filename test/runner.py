@@ -330,6 +330,7 @@ IN_MACHINES = {
     "processes": (1, "tracked processes in a namespace", *cases_in_machine("vm/processes")),
     "snmp": (5, "SNMP of load balancing beside keepalived's", *cases_in_machine("vm/snmp")),
     "directors": (10, "doctor on directors that lose their service", *cases_in_machine("system/ctl/director_outage")),
+    "director-edits": (15, "edits of two directors, tried and undone", *cases_in_machine("vm/director_edits")),
     "selinux": (5, "SELinux enforcing", "selinux", OPTIMIZED_DAEMON),
     "udev": (2, "VMACs under udev", "udev", OPTIMIZED_DAEMON),
     "without-root": (10, "the daemon without root", "without-root", "--build", OPTIMIZED),
