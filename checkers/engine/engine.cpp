@@ -159,7 +159,7 @@ void Engine::reload(Plan plan) {
   auto before = std::exchange(services_, {});
   marked_.clear();
   const auto old_plan = std::exchange(plan_, std::make_shared<const Plan>(std::move(plan)));
-  overrides_.keep_only(*plan_);
+  if (!is_on_trial_) overrides_.keep_only(*plan_);
   apply_settings(*plan_);
   files_.watch(plan_->files);
   const auto origins = predecessors(*old_plan, *plan_);

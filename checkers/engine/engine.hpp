@@ -113,6 +113,11 @@ class Engine {
   /// Restores the stored overrides. Call it before start().
   void set_stored_overrides(RealServerOverrides overrides) { overrides_ = std::move(overrides); }
   const RealServerOverrides &overrides() const { return overrides_; }
+  /// While a reload may be undone, the overrides of the servers that it removes are kept.
+  void set_on_trial(bool is_on_trial) {
+    is_on_trial_ = is_on_trial;
+    if (!is_on_trial) overrides_.keep_only(*plan_);
+  }
   /// Executes an operator's command for a real server. With `forced` it does so even if the quorum is lost or
   /// clients are refused. The command also undoes what another program has done to that server.
   std::expected<OverrideResult, Refusal> execute(const RealServerOverride &requested, bool forced);
@@ -190,6 +195,7 @@ class Engine {
   std::optional<PingPermission> may_ping_;
   std::shared_ptr<const Plan> plan_;
   RealServerOverrides overrides_;
+  bool is_on_trial_ = false;
   /// Whether each BFD session is up.
   std::map<std::string, bool, std::less<>> sessions_;
   std::vector<std::unique_ptr<Service>> services_;

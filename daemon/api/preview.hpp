@@ -135,11 +135,14 @@ struct ReloadPreview {
   bool notifies = false;
   /// The addresses of the virtual servers before and after the reload.
   std::vector<BalancedAddress> balanced{};
+  /// A virtual or static route or rule is added, changed or removed.
+  bool changes_routes = false;
   /// The daemon can undo a reload (reload_trial.hpp). A daemon of an earlier release sends no such key.
   bool can_undo = false;
 };
 BOOST_DESCRIBE_STRUCT(ReloadPreview, (),
                       (ok, file, why, findings, changes, instances, services, settings, instance_count, service_count,
-                       faults, faults_unknown, new_scripts, checks, new_warnings, notifies, balanced, can_undo))
+                       faults, faults_unknown, new_scripts, checks, new_warnings, notifies, balanced, changes_routes,
+                       can_undo))
 
 }  // namespace sempervivum::daemon

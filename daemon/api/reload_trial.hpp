@@ -17,6 +17,10 @@ namespace sempervivum::daemon {
 inline constexpr std::string_view reload_trial_path = "/internal/trial";
 /// The body is the name of an instance. If that is master, it announces its VIPs.
 inline constexpr std::string_view announce_path = "/internal/announce";
+/// The parent's commands to its children, which no socket serves. Between the two, a reload drops no hold, maintenance
+/// or override of a real server, because an undo would bring its subject back into service.
+inline constexpr std::string_view trial_begins_path = "trial-begins";
+inline constexpr std::string_view trial_ends_path = "trial-ends";
 
 /// A node undoes a trial whose command has been silent for this long.
 inline constexpr std::chrono::seconds trial_lease{15};

@@ -12,6 +12,7 @@
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "daemon/api/record.hpp"
+#include "daemon/api/reload_trial.hpp"
 #include "daemon/children/server_commands.hpp"
 #include "daemon/dump/checkers_dump.hpp"
 #include "daemon/dump/global_dump.hpp"
@@ -237,6 +238,11 @@ void CheckersProcess::save_overrides() {
 
 /// Replies once the kernel has applied the change.
 void CheckersProcess::execute(const ControlCommand &command, const ReplyCallback &answer) {
+  if (command.path == trial_begins_path || command.path == trial_ends_path) {
+    engine_->set_on_trial(command.path == trial_begins_path);
+    save_overrides();
+    return answer({});
+  }
   const auto parsed = parse_server_command(command, base::seconds_since_1970());
   if (!parsed) return answer({400, parsed.error() + "\n"});
   const auto result = engine_->execute(parsed->entry, parsed->forced);

@@ -259,6 +259,10 @@ void VrrpProcess::execute(const ControlCommand &command, const ReplyCallback &an
   if (command.path == running_results_path) return answer(json_reply(record::to_json(engine_->running_results())));
   if (command.path == script_trial_path)
     return trials_.begin(command, engine_->tracked_scripts(), engine_->script_monitor(), answer);
+  if (command.path == trial_begins_path || command.path == trial_ends_path) {
+    engine_->set_on_trial(command.path == trial_begins_path);
+    return answer({});
+  }
   if (command.path == announce_path) {
     engine_->announce(command.body);
     return answer({});

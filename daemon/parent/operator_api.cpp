@@ -320,6 +320,11 @@ void OperatorApi::on_reload_end(const ReloadResult &result, std::size_t skipped_
   for (const auto &done : std::exchange(waiting_, {})) done(result);
 }
 
+void OperatorApi::command_children(std::string_view path) {
+  for (const auto kind : {ChildKind::vrrp, ChildKind::checkers})
+    commands_.submit(kind, command_channel(kind), {std::string{path}, {}, {}}, [](const CommandReply &) {});
+}
+
 void OperatorApi::on_undo(const std::string &text) {
   files_.reset();
   add_event(EventKind::reload, {}, text);

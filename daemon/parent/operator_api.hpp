@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/lifeline.hpp"
@@ -56,6 +57,8 @@ class OperatorApi {
   void on_reload_begin();
   void on_reload_delayed(const std::string &cause) { reload_delayed_by_ = cause; }
   void on_reload_end(const ReloadResult &result, std::size_t skipped_errors);
+  /// Sends a command without a body to the VRRP and the checker process, and ignores their replies.
+  void command_children(std::string_view path);
   /// Records the end of an undo.
   void on_undo(const std::string &text);
   void add_event(EventKind kind, const std::string &name, const std::string &text);

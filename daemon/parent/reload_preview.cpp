@@ -213,6 +213,20 @@ bool notifies_of_masters(const parser::Config &config) {
          std::ranges::any_of(config.instances, has_script) || std::ranges::any_of(config.sync_groups, has_script);
 }
 
+bool changes_routes(const vrrp::Plan &before, const vrrp::Plan &after) {
+  const auto all_of = [](const vrrp::Plan &plan) {
+    vrrp::Resources all;
+    const auto add = [&all](const auto &owner) {
+      all.routes.append_range(owner.routes);
+      all.rules.append_range(owner.rules);
+    };
+    for (const auto &instance : plan.instances) add(instance);
+    for (const auto &group : plan.static_resources) add(group.resources);
+    return all;
+  };
+  return all_of(before) != all_of(after);
+}
+
 std::vector<BalancedAddress> balanced_addresses(const checkers::Plan &before, const checkers::Plan &after) {
   std::set<BalancedAddress> all;
   for (const auto *plan : {&before, &after})
@@ -273,6 +287,7 @@ void compare(const Configuration &running, const Configuration &fresh, const vrr
   preview.instance_count = vrrp_after.instances.size();
   preview.service_count = checkers_after.services.size();
   preview.notifies = notifies_of_masters(fresh.config);
+  preview.changes_routes = changes_routes(vrrp_before, vrrp_after);
   preview.balanced = balanced_addresses(checkers_before, checkers_after);
   if (vrrp_before != vrrp_after) add_faults(vrrp_before, vrrp_after, results, preview);
 }

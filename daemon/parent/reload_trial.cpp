@@ -35,13 +35,13 @@ FileWorkResult store_copy(const std::string &path, const Options &options, const
 }  // namespace
 
 ReloadTrial::ReloadTrial(boost::asio::io_context &io, const Options &options, std::string path, base::Log log,
-                         Configurations &configurations, Reload &reload, Undone undone)
+                         Configurations &configurations, Reload &reload, Callbacks callbacks)
     : options_{options},
       path_{std::move(path)},
       log_{log},
       configurations_{configurations},
       reload_{reload},
-      undone_{std::move(undone)},
+      callbacks_{std::move(callbacks)},
       job_{io, file_work_timeout, [this] { return do_work(); },
            [this](const std::optional<std::string> &bytes) { on_work_done(bytes); }},
       lease_{io} {}
@@ -99,6 +99,7 @@ void ReloadTrial::renew() {
 
 void ReloadTrial::load() {
   log_.info("The next reload is a trial, which is undone unless keepalivedctl confirms it");
+  callbacks_.command_children(trial_begins_path);
   reload_.begin_special(ReloadRule::strict, [this](const Reload::Load &read_files) {
     const auto &running = configurations_.running();
     auto loaded = read_files(running, ReloadRule::strict);
@@ -110,11 +111,17 @@ void ReloadTrial::load() {
   });
 }
 
+void ReloadTrial::close(TrialPhase phase) {
+  lease_.cancel();
+  undo_cause_ = {};
+  state_.phase = phase;
+  callbacks_.command_children(trial_ends_path);
+}
+
 /// A trial that ends before its reload leaves an earlier undo of the same files in force.
 void ReloadTrial::finish() {
-  lease_.cancel();
   if (state_.phase == TrialPhase::confirmed) log_.info("The reload is confirmed");
-  state_.phase = TrialPhase::finished;
+  close(TrialPhase::finished);
   auto &undone_files = configurations_.accepted->undone_files;
   if (undone_files != edited_files_) undone_files.reset();
   if (edited_files_ && !undone_files) begin_work(FileWork::remove);
@@ -144,8 +151,8 @@ void ReloadTrial::continue_undo() {
 }
 
 void ReloadTrial::conclude_undo() {
-  const auto cause = std::exchange(undo_cause_, {});
-  state_.phase = TrialPhase::undone;
+  const auto cause = undo_cause_;
+  close(TrialPhase::undone);
   state_.why.clear();
   configurations_.accepted->undone_files = edited_files_;
   if (!edited_files_) return;
@@ -153,15 +160,14 @@ void ReloadTrial::conclude_undo() {
       "The edit of {} is undone, because {}. The last good copy runs, also after a restart, until the files "
       "change or are reloaded",
       options_.config_file, cause);
-  undone_(base::format("the edit is undone, because {}", cause));
+  callbacks_.undone(base::format("the edit is undone, because {}", cause));
 }
 
 void ReloadTrial::fail_undo(const std::string &why) {
-  undo_cause_ = {};
-  state_.phase = TrialPhase::not_undone;
+  close(TrialPhase::not_undone);
   state_.why = why;
   log_.error("The edit of {} cannot be undone, and still runs: {}", options_.config_file, why);
-  undone_("the edit cannot be undone, and still runs");
+  callbacks_.undone("the edit cannot be undone, and still runs");
 }
 
 void ReloadTrial::on_ordinary_reload() {
@@ -169,9 +175,7 @@ void ReloadTrial::on_ordinary_reload() {
   const bool was_undone = std::exchange(configurations_.accepted->undone_files, std::nullopt).has_value();
   if (!was_open && !was_undone && state_.phase != TrialPhase::not_undone) return;
   log_.info("This reload {}", was_open ? "ends the trial, which cannot be undone now" : "discards the last good copy");
-  lease_.cancel();
-  undo_cause_ = {};
-  state_.phase = TrialPhase::superseded;
+  close(TrialPhase::superseded);
   if (!is_writing_) begin_work(FileWork::remove);
 }
 

@@ -27,12 +27,16 @@ namespace sempervivum::daemon {
 
 class ReloadTrial {
  public:
-  /// Receives the text of an event.
-  using Undone = std::function<void(const std::string &text)>;
+  struct Callbacks {
+    /// Sends trial_begins_path or trial_ends_path to the children.
+    std::function<void(std::string_view path)> command_children;
+    /// An undo has ended. `text` is that of its event.
+    std::function<void(const std::string &text)> undone;
+  };
 
   /// `path` is that of the copy.
   ReloadTrial(boost::asio::io_context &io, const Options &options, std::string path, base::Log log,
-              Configurations &configurations, Reload &reload, Undone undone);
+              Configurations &configurations, Reload &reload, Callbacks callbacks);
 
   ReloadTrialReply handle(const ReloadTrialRequest &request);
   /// A signal, a command or reload_time_file has asked for a reload.
@@ -49,6 +53,7 @@ class ReloadTrial {
   void advance(TrialAction action);
   void renew();
   void load();
+  void close(TrialPhase phase);
   void finish();
   void undo(std::string_view cause);
   void conclude_undo();
@@ -63,7 +68,7 @@ class ReloadTrial {
   base::Log log_;
   Configurations &configurations_;
   Reload &reload_;
-  Undone undone_;
+  Callbacks callbacks_;
   std::uint32_t id_ = 0;
   ReloadTrialReply state_;
   /// The digest of the files on trial. It is empty if they have no edit, and then nothing is stored.

@@ -74,6 +74,8 @@ def one_server(**changes):
 
 
 HARMLESS = {
+    # The daemon limits a quorum to the total weight.
+    "quorum out of reach": Files(quorum=3),
     "weight": one_server(weight=2),
     "scheduler": Files(scheduler="rr"),
     "new real server": Files(servers=(Server(ONE), Server(TWO), Server(SPARE))),
@@ -86,7 +88,6 @@ HARMFUL = {
     "check port of all servers": all_servers(check_port=81),
     "check path of all servers": all_servers(check_path="/mistyped"),
     "check path of one server": one_server(check_path="/mistyped"),
-    "quorum out of reach": Files(quorum=3),
     "quorum that needs a dead server": Files(quorum=3, servers=(Server(ONE), Server(TWO), Server(SPARE, port=81, check_port=81))),
     "port of the virtual server": Files(services=(f"{VIP} 81",)),
     "address of the virtual server": Files(services=(f"{MISTYPED_VIP} 80",)),

@@ -458,7 +458,7 @@ void CommandExecutor::rename(const NewNames &names) {
 
 void CommandExecutor::retain(Instant now) {
   const InstancesByName all{callbacks_.instances()};
-  overrides_.retain([&all](std::string_view instance) { return all.find(instance) != nullptr; });
+  overrides_.retain([&](std::string_view instance) { return is_on_trial_ || all.find(instance) != nullptr; });
   publish(now);
 }
 

@@ -101,6 +101,11 @@ class CommandExecutor {
   void rename(const NewNames &names);
   /// Drops the entries of instances that do not exist, after a start or a reload.
   void retain(base::Instant now);
+  /// While a reload may be undone, retain() drops nothing.
+  void set_on_trial(bool is_on_trial, base::Instant now) {
+    is_on_trial_ = is_on_trial;
+    retain(now);
+  }
   /// Before a handover: cancels the switchovers that are under way.
   void cancel_switchovers(base::Instant now);
 
@@ -146,6 +151,7 @@ class CommandExecutor {
   /// As last passed to Callbacks::keep.
   InstanceOverrides kept_;
   std::vector<Pending> pending_;
+  bool is_on_trial_ = false;
 };
 
 }  // namespace sempervivum::vrrp

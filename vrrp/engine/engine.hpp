@@ -160,6 +160,7 @@ class Engine final : private Instance::Listener {
   /// not be executed.
   std::optional<std::string> unknown(const OperatorCommand &command) const { return commands_.unknown(command); }
   void execute(OperatorCommand command, CommandExecutor::Done done);
+  void set_on_trial(bool is_on_trial) { commands_.set_on_trial(is_on_trial, base::Clock::now()); }
   /// Handles an event of a BFD session. It may be called before start().
   void report_bfd(const std::string &session, base::BfdEvent event);
 

@@ -45,6 +45,13 @@ bool exchanges_adverts(const InstancePlan &before, const InstancePlan &after, co
          accepts_trailers_of(after, before);
 }
 
+/// With vmac_xmit_base an instance listens below its VMAC, which takes the frames that a peer sends from the virtual
+/// MAC.
+bool listens_below_vmac_of(const InstancePlan &listener, const InstancePlan &speaker) {
+  return speaker.interface != speaker.base_interface && listener.interface == listener.base_interface &&
+         std::ranges::contains(listener.addresses, speaker.interface, &PlannedAddress::interface);
+}
+
 void compare_peers(const IsOwnAddress &is_own, InstanceChange &change) {
   const auto &before = *change.predecessor();
   const auto &after = *change.after;
@@ -55,7 +62,8 @@ void compare_peers(const IsOwnAddress &is_own, InstanceChange &change) {
   const auto any_peer = *base::IpAddress::parse(before.family == base::Family::ipv4 ? "240.0.0.1" : "fe80::ffff");
   if (before.unicast() ? !change.lost_peers.empty() : !exchanges_adverts(before, after, any_peer))
     change.keeps_peers = false;
-  else if (before.base_interface != after.base_interface || before.vrf != after.vrf)
+  else if (before.base_interface != after.base_interface || before.vrf != after.vrf ||
+           listens_below_vmac_of(before, after) || listens_below_vmac_of(after, before))
     change.keeps_peers.reset();
 }
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/address.hpp"
-#include "base/fd.hpp"
 #include "daemon/ctl/doctor/evidence.hpp"
+#include "daemon/ctl/doctor/vip_tap.hpp"
 
 namespace sempervivum::ctl {
 
@@ -22,7 +22,6 @@ std::string stray_traffic_text(const StrayTraffic &traffic);
 
 class StrayTrafficTap {
  public:
-  /// The kernel keeps the first packets until they are read. Without CAP_NET_RAW nothing is captured.
   explicit StrayTrafficTap(std::span<const vrrp::ExaminedInstance> instances);
 
   std::vector<StrayTraffic> read() const;
@@ -34,8 +33,12 @@ class StrayTrafficTap {
     std::string link_name;
   };
 
-  std::map<base::IpAddress, AbsentVip> vips_;
-  base::UniqueFd socket_;
+  using AbsentVips = std::map<base::IpAddress, AbsentVip>;
+
+  static AbsentVips absent_vips(std::span<const vrrp::ExaminedInstance> instances);
+
+  AbsentVips vips_;
+  VipTap tap_;
 };
 
 }  // namespace sempervivum::ctl

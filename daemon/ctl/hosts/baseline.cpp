@@ -63,7 +63,7 @@ class ProbeScope {
   /// Returns why a VIP gets none; null if it does. A director's own IPVS table would answer the probe of a service.
   const char *obstacle(const VipRow &vip) const {
     const auto &address = vip.address.ip;
-    if (dropped_.contains(address)) return "all files drop it, and no client is connected now";
+    if (dropped_.contains(address)) return "all files drop it, and no TCP client was seen there";
     if (vip.holders.empty()) return "none of these nodes holds it before the reload";
     if (needs_scope(address) || address.is_any()) return "a link-local address is not probed";
     if (balanced_.contains(address) || balanced_.contains(std::nullopt))
@@ -106,6 +106,24 @@ std::set<base::IpAddress> dropped_vips(std::span<const PlannedReload> nodes) {
 
 std::set<base::IpAddress> added_vips(std::span<const PlannedReload> nodes) {
   return vips_without(configured_vips(nodes, true), configured_vips(nodes, false));
+}
+
+std::vector<Endpoint> ports_to_watch(std::span<const PlannedReload> nodes, std::span<const NodePorts> ports,
+                                     std::size_t node) {
+  const auto dropped = dropped_vips(nodes);
+  const auto table = VipTable::of(nodes);
+  std::vector<Endpoint> endpoints;
+  for (const auto &vip : table.rows()) {
+    if (!std::ranges::contains(vip.holders, node)) continue;
+    for (const auto port : ports[node].ports_to_probe(vip.address.ip)) {
+      const Endpoint endpoint{vip.address.ip, port};
+      const auto is_open = [&](const NodePorts &other) { return other.listens_at(endpoint); };
+      if (!ports[node].has_clients(endpoint) &&
+          (dropped.contains(endpoint.address) || !std::ranges::all_of(ports, is_open)))
+        endpoints.push_back(endpoint);
+    }
+  }
+  return endpoints;
 }
 
 std::vector<std::string> dropped_with_clients(std::span<const PlannedReload> nodes, std::span<const NodePorts> ports) {
@@ -160,6 +178,9 @@ std::vector<AnsweringPort> find_answering_ports(std::span<const PlannedReload> n
           result == ProbeResult::unasked ? "no other node can probe it" : "it answers no other node by TCP";
   }
   for (auto &[address, why] : gaps) not_verified.push_back({address, std::move(why)});
+  if (std::ranges::any_of(nodes, [](const auto &node) { return node.preview.changes_routes; }))
+    for (const auto &vip : vips)
+      not_verified.push_back({vip.address, "the edit changes routes or rules, which may affect only the clients"});
   return answering;
 }
 

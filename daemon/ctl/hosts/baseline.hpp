@@ -34,6 +34,11 @@ struct Baseline {
 std::set<base::IpAddress> dropped_vips(std::span<const PlannedReload> nodes);
 std::set<base::IpAddress> added_vips(std::span<const PlannedReload> nodes);
 
+/// Returns the ports of a node's VIPs that seem idle, and that the reload may close without an undo: their VIP is
+/// dropped, or another node has no listener.
+std::vector<Endpoint> ports_to_watch(std::span<const PlannedReload> nodes, std::span<const NodePorts> ports,
+                                     std::size_t node);
+
 /// Returns the VIPs and the virtual servers that all files drop, although clients are connected there.
 std::vector<std::string> dropped_with_clients(std::span<const PlannedReload> nodes, std::span<const NodePorts> ports);
 

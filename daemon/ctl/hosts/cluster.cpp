@@ -382,11 +382,13 @@ std::vector<daemon::Problem> problems_except(const NodeAnswer &node, const std::
 
 /// A page that was made from keepalived's dump has no version.
 std::string version_line(const std::vector<NodeAnswer> &nodes) {
+  const auto has_version = [](const NodeAnswer &node) { return node.page && node.page->daemon.version; };
+  if (std::ranges::none_of(nodes, has_version)) return {};
   std::vector<std::string> versions;
   for (const auto &node : nodes)
-    if (node.page && node.page->daemon.version)
-      versions.push_back(base::format("{} {}", node.host, *node.page->daemon.version));
-  return versions.empty() ? "" : base::format("versions: {}\n", base::join(versions, ", "));
+    if (node.page)
+      versions.push_back(base::format("{} {}", node.host, node.page->daemon.version.value_or("keepalived")));
+  return base::format("versions: {}\n", base::join(versions, ", "));
 }
 
 Row heading(const std::vector<NodeAnswer> &nodes) {

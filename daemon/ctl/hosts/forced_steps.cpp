@@ -83,7 +83,7 @@ void force_steps(ReloadSession &session, const ReloadOrder &order, const Baselin
     return is_last && breach.result != ClusterResult::check_fails && breach.result != ClusterResult::port_closed;
   };
   const auto read_nodes = [&session](std::vector<NodeNow> &nodes) { return read_pages(session, nodes); };
-  StepWatch watch{session, baseline, {read_nodes, {}, is_reported}};
+  StepWatch watch{session, baseline, {read_nodes, {}, is_reported}, breach_tolerance};
   for (const auto &nodes : order.steps) {
     is_last = &nodes == &order.steps.back();
     reload_nodes(session, nodes);

@@ -17,6 +17,8 @@ class NodePorts {
   NodePorts() = default;
   explicit NodePorts(const NodeReply &reply);
 
+  void add_clients(const Endpoint &endpoint) { used_[endpoint] = true; }
+
   /// Returns the ports that have a listener for the address.
   std::set<std::uint16_t> open_at(const base::IpAddress &address) const;
   bool listens_at(const Endpoint &endpoint) const { return open_at(endpoint.address).contains(endpoint.port); }

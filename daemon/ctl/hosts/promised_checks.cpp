@@ -21,6 +21,12 @@ bool has_failed(const TrackerStatus &tracker) {
   return tracker.cannot_run || (tracker.ok == false && !tracker.unsettled);
 }
 
+/// A script has had its `fall` already, and one that fails only on the master passes again when the VIP has left.
+base::Duration tolerance_of(vrrp::TrackKind kind) {
+  if (kind == vrrp::TrackKind::script) return {};
+  return kind == vrrp::TrackKind::bfd ? session_setup_time : breach_tolerance;
+}
+
 /// A tracker that fails for one instance counts as failed.
 Trackers trackers_on(const daemon::StatusPage &page) {
   Trackers all;
@@ -45,9 +51,25 @@ class CheckJudge {
         if (has_failed(*tracker)) judge_failure(node, *tracker, former.contains(key) ? former.at(key) : nullptr);
       if (const auto reloaded_at = now_.nodes[node].reloaded_at) judge_reload(node, now_.time - *reloaded_at, former);
     }
+    judge_roles();
   }
 
  private:
+  /// A role check that passes on a standby would give that node the VIP.
+  void judge_roles() {
+    std::map<std::string_view, std::ptrdiff_t> allowed;
+    for (const auto &node : before_.planned)
+      for (const auto &[key, tracker] : trackers_on(node.page)) allowed[key.second] += tracker->primary ? 1 : 0;
+    std::map<std::string_view, std::vector<std::string>> primaries;
+    for (const auto &[name, trackers] : std::views::zip(before_.names, trackers_))
+      for (const auto &[key, tracker] : trackers)
+        if (tracker->primary && !tracker->unsettled) primaries[key.second].push_back(name);
+    for (const auto &[check, names] : primaries)
+      if (std::ssize(names) > std::max<std::ptrdiff_t>(1, allowed[check]))
+        out_.breach(ClusterResult::check_fails,
+                    base::format("the role check {} passes on {}", check, base::join(names, " and ")));
+  }
+
   bool fails_everywhere(const TrackerStatus &tracker) const {
     return std::ranges::all_of(trackers_, [&](const Trackers &all) {
       const auto found = all.find({tracker.kind, tracker.name});
@@ -58,7 +80,8 @@ class CheckJudge {
   void judge_failure(std::size_t node, const TrackerStatus &tracker, const TrackerStatus *former) {
     if (former != nullptr && has_failed(*former)) return;
     const bool is_new = former == nullptr || !former->ok;
-    const base::Duration tolerance = tracker.kind == vrrp::TrackKind::bfd ? session_setup_time : breach_tolerance;
+    // During a switchover a role check may pass nowhere for a moment.
+    const base::Duration tolerance = tracker.tells_role() ? breach_tolerance : tolerance_of(tracker.kind);
     const auto report = [&](std::string_view where) {
       const auto why = tracker.cannot_run.value_or(tracker.why);
       const auto text =
@@ -95,9 +118,11 @@ class CheckJudge {
         std::max<base::Duration>(min_election_tolerance, second_master_watch_time(before_.planned));
     for (const auto &problem : outcome.critical) {
       const bool is_split = problem.kind == ProblemKind::split_brain;
+      base::Duration tolerance = breach_tolerance;
+      if (problem.kind == ProblemKind::fault && outcome.has(CheckState::failed)) tolerance = {};
+      if (is_split || problem.kind == ProblemKind::no_master) tolerance = after_election;
       out_.breach(is_split ? ClusterResult::two_masters : ClusterResult::node_critical,
-                  base::format("{} is CRITICAL: {}", name, problem.text),
-                  is_split || problem.kind == ProblemKind::no_master ? after_election : breach_tolerance,
+                  base::format("{} is CRITICAL: {}", name, problem.text), tolerance,
                   base::format("{} {} {}", name, record::to_text(problem.kind), problem.instance.value_or("")));
     }
   }

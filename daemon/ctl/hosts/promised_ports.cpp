@@ -39,7 +39,7 @@ class PortJudge {
 
   void run() {
     for (const auto &vip : table_.rows())
-      if (const auto *former = former_.find(vip.key)) judge_strict_mode(vip, *former);
+      if (const auto *former = former_.find(vip.key)) judge_acceptance(vip, *former);
     for (const auto &port : before_.ports) {
       const auto *vip = table_.find(port.endpoint.address);
       const auto *former = former_.find(port.endpoint.address);
@@ -49,23 +49,35 @@ class PortJudge {
   }
 
  private:
-  /// The status of a backup shows this, so the holder need not try it.
-  void judge_strict_mode(const VipRow &vip, const VipRow &former) {
+  bool has_clients(const base::IpAddress &vip) const {
+    return std::ranges::any_of(before_.ports,
+                               [&](const auto &port) { return port.has_clients && port.endpoint.address == vip; });
+  }
+
+  /// The status of a backup shows whether it would accept the packets, so the holder need not try the edit.
+  void judge_acceptance(const VipRow &vip, const VipRow &former) {
     using enum vrrp::VipTraffic;
     for (std::size_t node = 0; node < vip.instances.size(); ++node) {
       const auto *was = former.instances[node];
       const auto *is = vip.instances[node];
-      if (was != nullptr && is != nullptr && was->vip_traffic == accepted &&
-          (is->vip_traffic == dropped || is->vip_traffic == service_blocked))
-        out_.breach(
-            ClusterResult::port_closed,
-            base::format("on {}, strict mode drops the packets to the VIPs of {}", before_.names[node], is->name), {});
+      if (was == nullptr || is == nullptr || was->vip_traffic != accepted || is->vip_traffic == accepted) continue;
+      const auto &name = before_.names[node];
+      if (is->vip_traffic == refused && !has_clients(vip.address.ip))
+        out_.cannot_verify(vip.address.ip, "it has no_accept on " + name);
+      else
+        out_.breach(ClusterResult::port_closed,
+                    base::format("on {}, {} drops the packets to the VIPs of {}", name,
+                                 is->vip_traffic == refused ? "no_accept" : "strict mode", is->name),
+                    {});
     }
   }
 
   void judge(const AnsweringPort &port, const VipRow &vip, const PortProbe &first) {
     const auto term = term_of(vip);
     const bool is_notified = !is_same_term(term, first) && before_.planned[term.holder].preview.notifies;
+    if (port.endpoint.port == any_port && term.holder != first.holder)
+      out_.cannot_verify(port.endpoint.address,
+                         "it has moved, and no probe shows whether the new holder routes or serves UDP");
     const auto count = judgement_.breaches.size();
     judge_on_holder(port, vip, first,
                     std::max<base::Duration>(is_notified ? notify_tolerance : breach_tolerance, now_.min_tolerance));
@@ -86,8 +98,8 @@ class PortJudge {
         return out_.breach(ClusterResult::port_closed,
                            base::format("nothing listens at {} on {}", endpoint_words(endpoint), name), tolerance);
       return out_.cannot_verify(
-          endpoint.address,
-          base::format("nothing listens at TCP port {} on {}, but that port had no clients", endpoint.port, name));
+          endpoint.address, base::format("nothing listens at TCP port {} on {}, and no client was seen at that port",
+                                         endpoint.port, name));
     }
     if (holder.reloaded_at) term.stage = ProbeStage::holder_reloaded;
     if (is_at_the_end_) term.stage = ProbeStage::at_the_end;

@@ -2,7 +2,8 @@
 ///
 /// 1. Each VIP that was held, and that a new file still has, has one holder. After the last step, a new VIP has too.
 /// 2. Each port that answered still answers. If the holder has no listener, the port counts only if it was a service.
-/// 3. No check that passed fails, and no node has a new critical problem. A new check passes on at least one node.
+/// 3. No check that passed fails, and no node has a new critical problem. A new check passes on at least one node,
+///    and a role check on exactly one.
 #pragma once
 
 #include <algorithm>

@@ -190,10 +190,18 @@ void warn_of_present_state(const ReloadSession &session) {
   }
 }
 
+void watch_idle_ports(ReloadSession &session, std::vector<NodePorts> &ports) {
+  std::vector<NodeRequest> requests;
+  for (const auto node : session.all_nodes())
+    requests.push_back({.watched = ports_to_watch(session.planned, ports, node)});
+  if (std::ranges::all_of(requests, [](const NodeRequest &one) { return one.watched.empty(); })) return;
+  for (const auto &[node, result] : std::views::zip(ports, session.ask_each(requests)))
+    for (const auto &endpoint : result.with_clients) node.add_clients(endpoint);
+}
+
 void refuse_lost_clients(ReloadSession &session, std::span<const NodePorts> ports) {
   if (const auto names = dropped_with_clients(session.planned, ports); !names.empty())
-    session.stop(ClusterResult::has_clients,
-                 base::format("The edit removes {}, where clients are connected.", name_list(names)));
+    session.stop(ClusterResult::has_clients, base::format("The edit removes {}, which clients use.", name_list(names)));
 }
 
 void refuse_used_addresses(ReloadSession &session, const AskAll &ask) {
@@ -220,6 +228,7 @@ void survey_services(ReloadSession &session, Baseline &baseline) {
     session.planned[node].page = std::move(result.page);
   }
   const AskAll ask = [&session](const NodeRequest &request) { return session.ask_all(request); };
+  watch_idle_ports(session, ports);
   refuse_lost_clients(session, ports);
   if (!session.has_stopped()) refuse_used_addresses(session, ask);
   if (session.has_stopped()) return;

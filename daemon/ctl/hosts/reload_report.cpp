@@ -24,8 +24,8 @@ bool has_run_on_any_node(const ClusterReload &report) {
   return !nodes_in(report, {NodeState::reloaded, NodeState::unknown}).empty();
 }
 
-/// The advice for a command that has changed no node. `force` is the command with --force.
-std::string advice_after_refusal(ClusterResult result, const std::string &force) {
+/// The advice for a result that is no broken promise. `force` is the command with --force.
+std::string advice_for_result(ClusterResult result, const std::string &force) {
   switch (result) {
     case ClusterResult::no_answer:
       return "Correct that, and run this command again. If a node stays down, leave it out of --hosts, and give it the "
@@ -45,8 +45,14 @@ std::string advice_after_refusal(ClusterResult result, const std::string &force)
              "is one of these nodes under another address, " +
              force;
     case ClusterResult::retired_node:
-      return "Stop and disable keepalived there, and run this command again. If it is stopped already, " + force;
+      return "Stop and disable keepalived there, and run this command again. A host that has just been switched off "
+             "counts as stopped within a minute. If that does not help, " +
+             force;
     case ClusterResult::not_stored: return "Correct that, and run this command again. Or " + force;
+    case ClusterResult::busy: return "Wait for the end of that, and run this command again.";
+    case ClusterResult::node_lost:
+      return "Read the log of that node, because the edit may be the cause. When the node answers, run this command "
+             "again.";
     case ClusterResult::interrupted: return "Run this command again to apply the edit.";
     default: return "Correct that, and run this command again. If it is intended, " + force;
   }
@@ -64,8 +70,9 @@ std::string advice_for(const ClusterReload &report, const Invocation &invocation
   }
   if (has_run_on_any_node(report))
     return "Correct the cause or put the old files back on all nodes, and run this command again. " + doctor;
-  if (!report.undone || report.result == ClusterResult::file_refused || report.result == ClusterResult::interrupted)
-    return advice_after_refusal(report.result, force);
+  if (!report.undone || report.result == ClusterResult::file_refused || report.result == ClusterResult::interrupted ||
+      report.result == ClusterResult::node_lost)
+    return advice_for_result(report.result, force);
   return base::format(
       "{}Correct the cause or put the old files back, and run this command again. Do not reload a "
       "single node, because that applies the edit there. If the effect is intended, {}",

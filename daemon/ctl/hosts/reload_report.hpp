@@ -39,7 +39,7 @@ BOOST_DESCRIBE_STRUCT(NodeReload, (), (node, state, preview, checks, critical, s
 BOOST_DEFINE_FIXED_ENUM_CLASS(ClusterResult, std::uint8_t, done, planned, no_answer, unsupported_node, file_refused,
                               files_conflict, mixed_edit, would_fail, unnamed_node, node_critical, no_master,
                               two_masters, no_verdict, interrupted, node_lost, port_closed, check_fails, not_stored,
-                              address_in_use, has_clients, new_error, retired_node)
+                              address_in_use, has_clients, new_error, retired_node, busy)
 
 /// A VIP whose service the trial cannot judge, or only in part.
 struct NotVerified {

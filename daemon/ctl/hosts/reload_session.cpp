@@ -30,8 +30,8 @@ std::vector<RemoteRun> ReloadSession::run_ctl(std::span<const std::size_t> nodes
   return shells.run(commands, limit, at_signal);
 }
 
-std::vector<NodeResult> ReloadSession::ask_all(const NodeRequest &request, base::Duration limit) {
-  auto results = ask_nodes(shells, invocation, hosts, std::vector(hosts.size(), request), limit);
+std::vector<NodeResult> ReloadSession::ask_each(std::span<const NodeRequest> requests) {
+  auto results = ask_nodes(shells, invocation, hosts, requests, slow_request_timeout);
   for (const auto &[host, result] : std::views::zip(hosts, results))
     if (!result.failure.empty())
       stop(ClusterResult::no_answer, base::format("{} {}", host.name, result.failure_text()));

@@ -30,8 +30,9 @@ class ReloadSession {
   /// Runs keepalivedctl with these words on the nodes, as root.
   std::vector<RemoteRun> run_ctl(std::span<const std::size_t> nodes, std::string_view words, base::Duration limit,
                                  RemoteShells::AtSignal at_signal = RemoteShells::AtSignal::give_up);
-  /// Sends a request to all nodes, and stops the session unless all answer.
-  std::vector<NodeResult> ask_all(const NodeRequest &request, base::Duration limit = slow_request_timeout);
+  /// These send a request to each node, and stop the session unless all answer.
+  std::vector<NodeResult> ask_each(std::span<const NodeRequest> requests);
+  std::vector<NodeResult> ask_all(const NodeRequest &request) { return ask_each(std::vector(hosts.size(), request)); }
 
   /// Prints text at once, unless the output is JSON.
   void show(std::string_view text) const;

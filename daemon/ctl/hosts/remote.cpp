@@ -33,7 +33,7 @@ std::string_view RemoteRun::json() const {
 std::string_view RemoteRun::script_output() const { return std::string_view{output}.substr(output.find('\0') + 1); }
 
 std::string RemoteRun::failure_reason() const {
-  if (status == -1) return base::format("timeout after {:g} s", base::in_seconds(limit));
+  if (status == -1) return base::format("timeout after {:.3g} s", base::in_seconds(limit));
   // A banner or a login script may have written to either stream before the command did.
   if (const auto begin = output.rfind(daemon::unknown_prefix); status == exit_no_answer && begin != std::string::npos)
     return output.substr(begin, output.find('\n', begin) - begin);

@@ -108,7 +108,8 @@ void report_outcomes(ReloadSession &session, std::span<const std::size_t> nodes,
     const auto program = stays ? program_on(session.hosts[node], session.invocation, true) : "";
     session.show(node, warning_lines(check_lines(outcome, program)));
     const auto passed = std::ranges::count(outcome.checks, CheckState::passed, &CheckOutcome::state);
-    if (passed > 0 && passed == std::ssize(outcome.checks)) session.show(node, "its new and changed checks pass");
+    if (stays && passed > 0 && passed == std::ssize(outcome.checks))
+      session.show(node, "its new and changed checks pass");
     for (const auto &line : problem_lines(outcome.still_critical))
       session.show(node, "warning: it is still CRITICAL: " + line);
   }

@@ -75,9 +75,9 @@ class Trial {
             ClusterResult::not_stored,
             base::format("{} cannot store its running configuration for an undo: {}", name(node), reply.trial.why));
       else if (reply.trial.phase == TrialPhase::none)
-        session_.stop(ClusterResult::no_answer, base::format("On {}, {}.", name(node), reply.trial.why));
+        session_.stop(ClusterResult::busy, base::format("On {}, {}.", name(node), reply.trial.why));
       else if (std::abs(reply.page.reload.at.value_or(0) - baseline_.planned[node].page.reload.at.value_or(0)) > 0.01)
-        session_.stop(ClusterResult::no_answer, name(node) + " has been reloaded since this command began.");
+        session_.stop(ClusterResult::busy, name(node) + " has been reloaded since this command began.");
     }
     return !session_.has_stopped() && check_nodes(ClusterResult::no_answer);
   }
@@ -87,6 +87,10 @@ class Trial {
     const auto is_busy = [](const TrialNodes::Node &node) { return node.last.trial.is_busy; };
     if (std::ranges::any_of(nodes_.all(), is_busy)) nodes_.ask({});
     nodes_.ask({}, TrialAction::finish, all_);
+    // A node that has stored its copy cannot know that no other node was reloaded.
+    for (const auto &[node, report] : std::views::zip(nodes_.all(), session_.report.nodes))
+      if ((!node.last.is_reached || node.is_in(TrialPhase::undone)) && report.state != NodeState::unchanged)
+        report.state = node.last.is_reached ? NodeState::undone : NodeState::returning;
   }
 
   bool load(const std::vector<std::size_t> &step) {

@@ -3,17 +3,19 @@
 #include <netinet/tcp.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/algorithm/hex.hpp>
+#include <cstdio>
 #include <expected>
-#include <iostream>
-#include <iterator>
 #include <map>
+#include <set>
 #include <thread>
 
 #include "base/text.hpp"
 #include "daemon/api/control_records.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/node/actions.hpp"
+#include "daemon/ctl/node/new_clients.hpp"
 #include "daemon/ctl/node/request.hpp"
 #include "daemon/ctl/node/stopped_peers.hpp"
 #include "daemon/ctl/node/tcp_probe.hpp"
@@ -108,12 +110,15 @@ std::optional<std::vector<UsedPort>> find_used_ports() {
 
 std::expected<void, Failure> examine_network(const NodeRequest &request, const Invocation &invocation,
                                              NodeReply &reply) {
-  if (!request.status && !request.used_ports && request.probes.empty() && request.former_peers.empty()) return {};
+  if (!request.status && !request.used_ports && request.probes.empty() && request.former_peers.empty() &&
+      request.watched.empty())
+    return {};
   if (const auto pid = daemon_pid_for(status_socket(invocation.socket)); pid != 0)
     if (const auto joined = daemon::join_network_namespace(pid); !joined)
       return std::unexpected("cannot " + joined.error().message());
   if (request.status) reply.listeners.assign_range(vrrp::tcp_listeners());
   if (request.used_ports) reply.used_ports = find_used_ports();
+  reply.with_clients.assign_range(watch_for_clients(request.watched));
   reply.results = probe_ports(request.probes, request.stays_on_link);
   reply.stopped_peers = find_stopped_peers(request.former_peers);
   return {};
@@ -122,7 +127,10 @@ std::expected<void, Failure> examine_network(const NodeRequest &request, const I
 }  // namespace
 
 int answer_node_request(const Invocation &invocation) {
-  const auto request = record::from_json<NodeRequest>(std::string{std::istreambuf_iterator{std::cin}, {}});
+  std::string text;
+  std::array<char, 4096> buffer{};
+  while (const auto size = std::fread(buffer.data(), 1, buffer.size(), stdin)) text.append(buffer.data(), size);
+  const auto request = record::from_json<NodeRequest>(text);
   if (!request) return fail_with(exit_usage, "this path is for the commands with --hosts");
   NodeReply reply;
   reply.failure = ask_daemon(*request, invocation, reply)

@@ -56,9 +56,12 @@ struct NodeRequest {
   /// Unicast peers of which the command wants to know whether they still run VRRP.
   std::vector<base::IpAddress> former_peers{};
   bool running_source = false;
+  /// Endpoints of this node, at which it is to watch for clients for a second.
+  std::vector<Endpoint> watched{};
 };
 BOOST_DESCRIBE_STRUCT(NodeRequest, (),
-                      (trial, status, used_ports, probes, stays_on_link, announce, former_peers, running_source))
+                      (trial, status, used_ports, probes, stays_on_link, announce, former_peers, running_source,
+                       watched))
 
 struct NodeReply {
   /// Why the daemon has not answered. The other members are then incomplete.
@@ -74,8 +77,11 @@ struct NodeReply {
   std::vector<base::IpAddress> stopped_peers{};
   /// The snapshot of the running configuration, in hexadecimal.
   std::string running_source{};
+  /// Those of `watched` that have clients.
+  std::vector<Endpoint> with_clients{};
 };
 BOOST_DESCRIBE_STRUCT(NodeReply, (),
-                      (failure, trial, page, listeners, used_ports, results, stopped_peers, running_source))
+                      (failure, trial, page, listeners, used_ports, results, stopped_peers, running_source,
+                       with_clients))
 
 }  // namespace sempervivum::ctl

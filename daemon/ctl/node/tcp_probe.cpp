@@ -10,9 +10,11 @@
 #include <cerrno>
 #include <map>
 #include <ranges>
+#include <set>
 
 #include "base/clock.hpp"
 #include "base/fd.hpp"
+#include "daemon/ctl/node/neighbours.hpp"
 #include "vrrp/examination/diagnosis.hpp"
 #include "vrrp/examination/host_facts.hpp"
 
@@ -117,6 +119,8 @@ std::vector<ProbeResult> probe_ports(std::span<const Endpoint> endpoints, bool s
     probes.push_back({{endpoint.address, endpoint.port == any_port ? discard_port : endpoint.port}, &result});
     if (endpoint.port == any_port) of_any_port.push_back(probes.back());
   }
+  forget_neighbours(probes | std::views::transform([](const Probe &probe) { return probe.endpoint.address; }) |
+                    std::ranges::to<std::set>());
   send_probes(probes);
   ask_sshd(of_any_port | std::views::filter([](const Probe &probe) { return *probe.result == ProbeResult::silent; }) |
            std::ranges::to<std::vector>());

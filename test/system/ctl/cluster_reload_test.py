@@ -75,7 +75,7 @@ def test_a_check_that_fails_only_on_a_master_without_a_backup_is_undone(lab, bin
     site.nodes[1].run(CTL, "maintenance", "on")
     site.edit(files(TRACK, before=check("/bin/false")), site.nodes[:1])
     status, text = site.reload()
-    assert status == 1 and f"each VIP has one holder is broken: no node holds {VIP}" in text and "Still wrong" not in text, text
+    assert status == 1 and "is broken: lb1 is CRITICAL: VI_1 is in fault" in text and "Still wrong" not in text, text
     assert site.moves() == [("lb1", False), ("lb1", True)]
 
 

@@ -1,15 +1,18 @@
 """The trial of `keepalivedctl -H ... reload`, its undo, and what becomes of it if the command or a node dies."""
 
+import contextlib
 import json
 import signal
 import socket
 
 import pytest
 
-from lab import config, ssh_site
+from lab import balancer, config, ssh_site
 from lab.daemon import BINARY, CONFIG
+from lab.ipvs_stand_in import IpvsStandIn
 from lab.laboratory import project_root
 from lab.namespace import only_child, signal_each
+from lab.operator_view import ctl_beside
 from system.support.reload_site import OTHER_VIP, PORT, PREVIOUS, TRACK, VIP, Site, add_filter, check, files, password, states
 from system.support.ssh_cluster import CTL
 
@@ -70,6 +73,30 @@ def test_a_port_that_the_new_holder_lacks_counts_if_it_has_clients_unless_the_ed
     assert site.reload("--force")[0] == 0 and site.nodes[1].holds(VIP)
 
 
+@pytest.mark.parametrize(("edit", "result"), [(SWAPPED, "port_closed"), (files(vips=(OTHER_VIP,)), "has_clients")], ids=["move", "typo"])
+def test_a_client_counts_although_it_is_never_connected_for_long(lab, binaries, edit, result):
+    site = Site(lab, binaries, files())
+    site.edit(edit)
+    client = lab.node("client")
+    # The listener completes no handshake of this client, so the kernel lists no connection.
+    add_filter(site.origin, f"ip saddr 10.9.0.3 tcp dport {PORT} reject with tcp reset")
+    client.namespace.launch("bash", "-c", f"while :; do : <>/dev/tcp/{VIP}/{PORT}; sleep 0.1; done &")
+    with site.listen(site.origin):
+        assert site.report()["result"] == result
+
+
+def test_a_backup_probes_the_new_virtual_mac_although_it_misses_the_announcements(lab, binaries):
+    def with_vrid(vrid):
+        return lambda number: files("use_vmac", vrid=vrid)(number) + config.instance(
+            f"priority {150 - number}", "use_vmac", config.block("virtual_ipaddress", "fd00:9::100/64"), name="six", vrid=vrid)
+
+    site = Site(lab, binaries, with_vrid(51))
+    site.origin.wait_holds("fd00:9::100")
+    site.edit(with_vrid(52))
+    report = site.report()
+    assert (report["result"], len(report["ports"])) == ("done", 2), report
+
+
 @pytest.mark.parametrize("line", ["no_accept", "strict_mode"])
 def test_no_accept_is_meant_and_strict_mode_is_undone_at_the_backup(lab, binaries, line):
     site = Site(lab, binaries, files())
@@ -103,6 +130,31 @@ def test_a_start_runs_the_copy_until_the_files_change_or_are_reloaded(lab, binar
     backup.daemon.stop()
     backup.start(FAILING(2) + "# another content\n").wait_state("FAULT")
     assert site.running() == ["file"] * 2 and site.copies() == []
+
+
+def test_what_an_undo_brings_back_stays_out_of_service(lab, binaries, tmp_path):
+    table = IpvsStandIn(tmp_path)
+    node = lab.node("lb1", binaries["ours"], layers=("/var/lib",), binds={
+        CTL: ctl_beside(binaries["ours"]), balancer.LIBRARY: table.environment["LD_PRELOAD"],
+        balancer.KERNEL: table.environment["IPVS_STAND_IN"]})
+    second = config.instance(config.block("virtual_ipaddress", OTHER_VIP), name="VI_2", vrid=52)
+    whole = files(before=second + balancer.service(f"{VIP} 80", "", "10.9.0.21:80", "10.9.0.22:80"))(1)
+    rest = balancer.service(f"{VIP} 80", "", "10.9.0.21:80")
+
+    def overrides_after(text):
+        node.namespace.write(CONFIG, text)
+        node.run(CTL, "-H", "localhost", "reload", check=False)
+        page = json.loads(node.run(CTL, "show", "--json"))
+        return [one["name"] for one in page["instances"] if one["maintenance"]] + [one["state"] for one in page["services"][0]["servers"]]
+
+    with contextlib.closing(table):
+        node.start(whole, prefix=balancer.PRELOADED)
+        node.wait_holds(VIP)
+        node.run(CTL, "maintenance", "on", "--force", "VI_2")
+        node.run(CTL, "server", "off", f"{VIP}:80", "10.9.0.22:80")
+        assert overrides_after(files(TRACK, before=check("/bin/false", "weight -9") + rest)(1)) == ["VI_2", "up", "off"]
+        assert overrides_after(files(before=rest)(1)) == ["up"]
+        assert overrides_after(whole) == ["up", "up"]
 
 
 def test_a_copy_of_version_1_runs_in_place_of_its_files(lab, binaries):
@@ -185,7 +237,8 @@ def test_the_master_announces_a_vip_that_had_two_holders(lab, binaries):
 
 
 @pytest.mark.lengthy
-@pytest.mark.parametrize(("action", "end"), [("store", "copy"), ("load", "copy"), ("renew", "copy"), ("confirm", "file"), ("finish", "file")])
+@pytest.mark.parametrize(("action", "end"), [("store", "copy"), ("load", "copy"), ("renew", "copy"),
+                                             ("confirm", "file"), ("finish", "file")])
 def test_the_adverts_agree_if_the_command_is_killed(lab, binaries, action, end):
     site = Site(lab, binaries, files(password("old")))
     site.edit(files(password("new")))

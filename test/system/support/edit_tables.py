@@ -130,7 +130,6 @@ PAIR = Plan(
         edit("version 2 to 3, without the password", version=3, auth=""),
         edit("add an instance", bottom=spare_instance("MAIL", 71, "10.9.0.111/24")),
         edit("add use_vmac", vmac="use_vmac"),
-        edit("add nopreempt, with a weighted check", preempt="nopreempt"),
     ),
     harmful=(
         edit("check of a mistyped port", command=f"{CURL}:88/"),
@@ -147,6 +146,7 @@ PAIR = Plan(
         edit("track an interface that is down", more=block("track_interface", "unplugged")),
         edit("another password on one node", auth=(password("second"), password("secnod"))),
         edit("a weight too small for a failover", weight="weight -20"),
+        edit("nopreempt beside a weight, so that the check moves no VIP", weight="weight -60", preempt="nopreempt"),
         edit("a check that fails only on the master", top=script("role", NOT_HOLDER, "interval 1"), tracked=track("web", "role")),
         edit("blackhole route to the whole link", more=routes("blackhole 10.9.0.0/25", "blackhole 10.9.0.128/25")),
         edit("blackhole route to the clients", more=routes("blackhole 10.9.0.192/26")),
@@ -184,12 +184,13 @@ TRIO = Plan(
              tracked=track("web") + block("track_file", "override")),
         edit("global GARP settings", globals="vrrp_garp_master_refresh 60\nvrrp_garp_master_repeat 2"),
         edit("unicast to multicast", peers="", peers6=""),
+        # Linux answers ARP for it on every interface.
+        edit("move an IPv4 VIP to another dev", second_vips=f"{SECOND_VIP}/24 dev spare"),
     ),
     harmful=(
         edit("mistyped check with a weight", command=f"{CURL}:88/"),
         edit("mistyped IPv6 VIP on all nodes", VIP6, vips6="fd00:9::1000/64"),
         edit("mistyped VIP on a backup", SECOND_VIP, second_vips=("10.9.0.11/24", f"{SECOND_VIP}/24", f"{SECOND_VIP}/24")),
-        edit("VIP at the wrong dev", SECOND_VIP, second_vips=f"{SECOND_VIP}/24 dev spare"),
         edit("IPv6 VIP at the wrong dev", VIP6, vips6=f"{VIP6}/64 dev spare"),
         edit("a mistyped peer on one node", peers=unicast("10.9.0.", (2, 33), (1, 3), (1, 2))),
         edit("another VRID on one node", vrid=(51, 51, 15)),

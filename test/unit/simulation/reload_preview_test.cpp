@@ -24,6 +24,8 @@ TEST_CASE("a preview knows whether the peers' adverts would still be accepted") 
       {"unicast_peer { 10.0.0.2 }", "unicast_peer { 10.0.0.3 }", false},
       {"unicast_peer { 10.0.0.2 }", "unicast_peer { 10.0.0.2\n 10.0.0.3 }", true},
       {"", "interface eth1", std::nullopt},
+      {"", "use_vmac", true},
+      {"use_vmac", "use_vmac\n vmac_xmit_base", std::nullopt},
   }));
   CAPTURE(before, after);
   const auto old = Files{{instance(before)}}.plans().at(0).nodes[0].plan;

@@ -66,7 +66,8 @@ struct Pair {
     std::swap(instance(0).priority, instance(1).priority);
   }
   void change_check() {
-    for (auto &node : before.planned) node.preview.checks = daemon::ChangedChecks{.trackers = {{vrrp::TrackKind::script, "chk"}}};
+    for (auto &node : before.planned)
+      node.preview.checks = daemon::ChangedChecks{.trackers = {{vrrp::TrackKind::script, "chk"}}};
   }
   void add_check() {
     change_check();
@@ -159,6 +160,8 @@ TEST_CASE("each port that answered still answers") {
       {"a reset", [](Pair &it) { it.move(); it.port = ProbeResult::closed; }, "TCP port 80 of 10.0.0.100 is refused on lb2", 1s},
       {"a router", [](Pair &it) { it.before.ports = {{{web().address, ctl::any_port}}}; it.port = ProbeResult::silent; },
        "10.0.0.100 does not answer on lb1", 1s},
+      {"a router that moves", [](Pair &it) { it.before.ports = {{{web().address, ctl::any_port}}}; it.move(); },
+       "not verified: it has moved, and no probe shows whether the new holder routes or serves UDP"},
       {"no prober", [](Pair &it) { it.port = ProbeResult::unasked; }, "not verified: no other node can probe it"},
       {"a service that is down", without_listener, "nothing listens at TCP port 80 of 10.0.0.100 on lb2", 1s},
       {"a notify script", [&](Pair &it) { without_listener(it); it.before.planned[1].preview.notifies = true; },
@@ -166,9 +169,11 @@ TEST_CASE("each port that answered still answers") {
       {"a notify script that has not run", [](Pair &it) { it.before.planned[0].preview.notifies = true; it.now.nodes[0].ports = {}; },
        "nothing listens at TCP port 80 of 10.0.0.100 on lb1", 1s},
       {"one node's exporter", [&](Pair &it) { without_listener(it); it.before.ports = {{web()}}; },
-       "not verified: nothing listens at TCP port 80 on lb2, but that port had no clients"},
+       "not verified: nothing listens at TCP port 80 on lb2, and no client was seen at that port"},
       {"no_accept", [&](Pair &it) { with_no_accept(it); it.before.ports = {{web()}}; }, "not verified: it has no_accept on lb1"},
-      {"no_accept with clients", with_no_accept, "TCP port 80 of 10.0.0.100 does not answer on lb1", 1s},
+      {"no_accept with clients", with_no_accept, "on lb1, no_accept drops the packets to the VIPs of VI_1"},
+      {"no_accept on the backup", [](Pair &it) { it.instance(1).vip_traffic = vrrp::VipTraffic::refused; },
+       "on lb2, no_accept drops the packets to the VIPs of VI_1"},
       {"strict mode on the backup", [](Pair &it) { it.instance(1).vip_traffic = vrrp::VipTraffic::dropped; },
        "on lb2, strict mode drops the packets to the VIPs of VI_1"},
   });
@@ -180,22 +185,24 @@ TEST_CASE("no check that passed fails") {
   const auto in_fault = [&](Pair &it) { fails(it); it.check(1).weight = 0; it.set_state(1, State::fault); it.instance(1).faults = {"chk"}; };
   const auto standby = [](Pair &it) { it.check(1).standby = it.instance(1).standby = true; it.instance(1).heard_master = vrrp::MasterStatus{}; };
   check_rows({
-      {"with a weight", fails, "the check chk fails on lb2", 1s},
+      {"with a weight", fails, "the check chk fails on lb2"},
       {"as before", [&](Pair &it) { in_fault(it); it.change_check(); it.former(1) = it.instance(1); }, "kept"},
       {"since a reload of that node alone",
        [&](Pair &it) { in_fault(it); it.change_check(); it.before.planned[1] = {it.now.nodes[1].page}; },
-       "lb2 is CRITICAL: VI_1 cannot become master while chk fails", 1s},
+       "lb2 is CRITICAL: VI_1 cannot become master while chk fails"},
       {"while it recovered", [&](Pair &it) { fails(it); it.former(1) = it.instance(1); it.former(1).tracked[0].unsettled = base::Unsettled::contradicted; },
-       "the check chk fails on lb2", 1s},
+       "the check chk fails on lb2"},
       {"without a verdict", [](Pair &it) { it.change_check(); it.check(1).unsettled = base::Unsettled::untried; }, "awaits the checks of lb2", 90s},
       {"new, on one node", [&](Pair &it) { it.add_check(); fails(it); }, "kept"},
-      {"new, on all nodes", new_and_failing, "the check chk fails on all nodes", 1s},
+      {"new, on all nodes", new_and_failing, "the check chk fails on all nodes"},
       {"new, before the last step", [&](Pair &it) { new_and_failing(it); it.now.is_last_step = false; }, "kept"},
       {"new, and missing", [](Pair &it) { it.add_check(); it.check(1).cannot_run = "no such file"; },
-       "the check chk cannot run on lb2: no such file", 1s},
-      {"new, without a weight", [&](Pair &it) { it.add_check(); in_fault(it); }, "lb2 is CRITICAL: VI_1 is in fault: chk", 1s},
+       "the check chk cannot run on lb2: no such file"},
+      {"new, without a weight", [&](Pair &it) { it.add_check(); in_fault(it); }, "lb2 is CRITICAL: VI_1 is in fault: chk"},
       {"a new role check", [&](Pair &it) { it.add_check(); in_fault(it); standby(it); }, "kept"},
       {"a role check that moves", [&](Pair &it) { fails(it); standby(it); }, "kept"},
+      {"a role check that passes on both", [](Pair &it) { it.check(0).primary = it.check(1).primary = true; },
+       "the role check chk passes on lb1 and lb2", 1s},
   });
 }
 // clang-format on
@@ -237,6 +244,11 @@ TEST_CASE("the survey names what it cannot verify, and spares sshd") {
     ports = {};
     results[0] = ProbeResult::silent;
     why = "it answers no other node by TCP";
+  }
+  SECTION("a new route") {
+    pair.before.planned[1].preview.changes_routes = true;
+    expected = {80};
+    why = "the edit changes routes or rules, which may affect only the clients";
   }
   SECTION("a director") {
     pair.before.planned[1].preview.balanced = {{"web", web().address}};
