@@ -276,8 +276,12 @@ void compare(const Configuration &running, const Configuration &fresh, const vrr
   for (const auto &change : vrrp::preview_reload(vrrp_before, vrrp_after, is_own))
     preview.instances.push_back(preview_of(before, after, change, host));
   auto &checks = preview.checks.emplace();
-  for (const auto &change : vrrp::changed_trackers(vrrp_before, vrrp_after))
-    checks.trackers.push_back({change.kind, change.name, base::in_seconds(change.delay)});
+  for (const auto &change : vrrp::changed_trackers(vrrp_before, vrrp_after)) {
+    // An instance with vmac_xmit_base tracks its VMAC, which the daemon itself keeps up.
+    const bool is_own_link = change.kind == vrrp::TrackKind::interface &&
+                             std::ranges::contains(vrrp_after.links, change.name, &vrrp::VirtualLinkPlan::name);
+    if (!is_own_link) checks.trackers.push_back({change.kind, change.name, base::in_seconds(change.delay)});
+  }
   for (const auto &change : checkers::preview_reload(checkers_before, checkers_after)) {
     preview.services.push_back(preview_of(before, after, change));
     for (const auto &server : change.rechecked) checks.servers.push_back({change.service, server});

@@ -83,14 +83,17 @@ class Trial {
   }
 
   void cancel() {
+    const auto at_store = nodes_.all();
     // A node finishes only when it has stored its copy.
-    const auto is_busy = [](const TrialNodes::Node &node) { return node.last.trial.is_busy; };
-    if (std::ranges::any_of(nodes_.all(), is_busy)) nodes_.ask({});
+    if (std::ranges::any_of(at_store, [](const auto &node) { return node.last.trial.is_busy; })) nodes_.ask({});
     nodes_.ask({}, TrialAction::finish, all_);
-    // A node that has stored its copy cannot know that no other node was reloaded.
-    for (const auto &[node, report] : std::views::zip(nodes_.all(), session_.report.nodes))
-      if ((!node.last.is_reached || node.is_in(TrialPhase::undone)) && report.state != NodeState::unchanged)
-        report.state = node.last.is_reached ? NodeState::undone : NodeState::returning;
+    for (const auto &[before, node, report] : std::views::zip(at_store, nodes_.all(), session_.report.nodes)) {
+      if (report.state == NodeState::unchanged) continue;
+      // A node with a copy cannot know that no other one was reloaded. One without it would start with its files.
+      if (!node.has_answered())
+        report.state = before.is_in(TrialPhase::stored) ? NodeState::returning : NodeState::unknown;
+      if (node.is_in(TrialPhase::undone)) report.state = NodeState::undone;
+    }
   }
 
   bool load(const std::vector<std::size_t> &step) {

@@ -298,3 +298,35 @@ def test_doctor_names_a_filtered_port_and_a_service_without_ipv6(lab, binaries):
             assert findings() == [("lb1", "port-filtered")]
             add_filter(site.nodes[1], f"tcp dport {PORT} ct state new drop")
             assert findings() == []
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_done", [False, True], ids=["before", "after"])
+@pytest.mark.parametrize("action", ["store", "load", "renew", "confirm", "undo", "finish"])
+@pytest.mark.parametrize("victim", ["command", "master", "backup"])
+def test_a_kill_at_any_step_leaves_one_master_whose_adverts_the_backup_accepts(lab, binaries, victim, action, is_done):
+    """The backup's keepalivedctl waits at the step, which the master has taken. A daemon comes back after the command."""
+    site = Site(lab, binaries, files(password("old")))
+    backup = site.nodes[1]
+    if action == "undo":
+        add_filter(backup, "iifname eth0 tcp dport { 9, 22 } drop")
+    site.edit(files(password("new"), step=-50 if action == "undo" else 50))
+    command = paused_reload(site, backup, action, is_done=is_done)
+    if victim == "command":
+        command.kill()
+        said = ""
+    else:
+        node = site.origin if victim == "master" else backup
+        node.daemon.kill()
+        resume(backup)
+        said = command.result(90)[1]
+        restart(node).wait_logged("Startup complete")
+    lab.watch.observe(20)
+    running, holders = site.running(), [node.name for node in site.nodes if node.holds(VIP)]
+    print(f"{victim}, {'after' if is_done else 'before'} {action}: {running}, held by {holders}")
+    if running.count("file") != 1:
+        assert len(holders) == 1
+    else:
+        # The copy or the confirmation has reached only one node, and a message has to say so.
+        assert action in ("store", "confirm") and not is_done
+        assert "It is unknown which file runs on" in said or "was undone" in backup.run(CTL, "health", check=False), said
