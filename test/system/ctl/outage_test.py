@@ -80,7 +80,7 @@ def test_doctor_on_both_nodes_names_the_cause_between_them_and_no_other(pair, na
     def names(node):
         return sorted(one["finding"]["name"] for one in report["findings"] if one["node"] == node)
     assert names("") == sorted(outage.between), shown
-    for node, own in (("a", outage.on_a), ("b", outage.on_b)):
+    for node, own in (("a", outage.on_a + outage.probed), ("b", outage.on_b)):
         assert [one for one in names(node) if one not in UNSEEN] == sorted(one for one in own if one not in UNSEEN), shown
     assert "cannot be seen from this host: run" not in json.dumps(report["findings"]), shown
     assert status == any(one["finding"]["level"] == "error" for one in report["findings"])

@@ -151,12 +151,15 @@ def test_the_status_of_several_nodes_is_merged_into_one_view(lab, binaries, oper
     ours[0].start(text(200, "one"))
     ours[1].start(text(100, "two"))
     old.start(config.whole(instance(51, 50), version=2)).wait_state("BACKUP")
-    wait_shown(lab, lambda: operator.ask_all([*ours, old], also=["away"]), """\
+    ours[0].daemon.wait_logged("Startup complete")
+    version = json.loads(operator.ask_all(ours, "--json")[1])["nodes"][0]["version"]
+    wait_shown(lab, lambda: operator.ask_all([*ours, old], also=["away"]), f"""\
 ADDRESS  VRID  lb1  lb2  old  away
 10.9.0.100/24  51  MASTER 200  BACKUP 100  BACKUP 50  ?  WARNING: away does not answer
 10.9.0.101/24  52  MASTER 200  MASTER 100  -  ?  CRITICAL: two masters for T, lb1 drops lb2's adverts: wrong password, \
 lb2 drops lb1's adverts: wrong password
 away does not answer: ssh: connect to host away port 22: No route to host
+versions: lb1 {version}, lb2 {version}, old keepalived
 """)
     status, output = operator.ask_all(ours, "health")
     assert status == CRITICAL and output.startswith("CRITICAL, 10.9.0.101/24: two masters")

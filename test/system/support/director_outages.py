@@ -97,7 +97,7 @@ class Site:
         service = config.block(f"virtual_server {self.service or f'{self.vip} 80'}", "delay_loop 2", "lb_algo rr",
                                f"lb_kind {self.method}", "" if has_mark else f"protocol {self.protocol}",
                                config.block(f"real_server {self.real} {'' if has_mark else 80}", check))
-        addresses = [f"{VIP}/24"] if self.vip == VIP else ["fe80::100/64", f"{VIP6}/64"]
+        addresses = [f"{VIP}/24"] if self.vip == VIP else ["fe80::100/64", f"{VIP6}/64 preferred_lft 0"]
         router = config.instance("priority 150", "version 3", "advert_int 0.3", config.block("virtual_ipaddress", *addresses),
                                  state="MASTER")
         return "\n".join((self.more, router if self.has_vrrp else "", service, ""))

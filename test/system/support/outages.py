@@ -123,14 +123,16 @@ class Outage:
     is_known: bool
     # The names of the findings of `-H doctor` that lie between the nodes.
     between: list[str]
+    # The names of the findings on node `a` that only the probes of `-H doctor` can give.
+    probed: list[str]
 
 
 OUTAGES = {}
 
 
-def outage(a="", b="", expected_text="", splits=False, is_known=True, between=""):
+def outage(a="", b="", expected_text="", splits=False, is_known=True, between="", probed=""):
     def register(arrange):
-        OUTAGES[arrange.__name__] = Outage(arrange, a.split(), b.split(), expected_text, splits, is_known, between.split())
+        OUTAGES[arrange.__name__] = Outage(arrange, a.split(), b.split(), expected_text, splits, is_known, between.split(), probed.split())
     return register
 
 
@@ -408,7 +410,7 @@ def reverse_path_filter_with_a_vmac(pair):
     pair.b.daemon.wait_state("MASTER")
 
 
-@outage(expected_text="whether this host's packet filter lets clients reach those ports", is_known=False)
+@outage(expected_text="whether this host's packet filter lets clients reach those ports", is_known=False, probed="port-filtered")
 def filter_in_front_of_the_service(pair):
     drop(pair.a, "input", "iifname eth0 tcp dport 80")
     pair.start()
