@@ -46,7 +46,6 @@ ReloadTrial::ReloadTrial(boost::asio::io_context &io, const Options &options, st
            [this](const std::optional<std::string> &bytes) { on_work_done(bytes); }},
       lease_{io} {}
 
-/// Returns whether an undo would still change something.
 bool ReloadTrial::is_open() const {
   using enum TrialPhase;
   const auto phase = state_.phase;
@@ -99,7 +98,7 @@ void ReloadTrial::renew() {
 
 void ReloadTrial::load() {
   log_.info("The next reload is a trial, which is undone unless keepalivedctl confirms it");
-  callbacks_.command_children(trial_begins_path);
+  callbacks_.changed(true);
   reload_.begin_special(ReloadRule::strict, [this](const Reload::Load &read_files) {
     const auto &running = configurations_.running();
     auto loaded = read_files(running, ReloadRule::strict);
@@ -115,7 +114,7 @@ void ReloadTrial::close(TrialPhase phase) {
   lease_.cancel();
   undo_cause_ = {};
   state_.phase = phase;
-  callbacks_.command_children(trial_ends_path);
+  callbacks_.changed(false);
 }
 
 /// A trial that ends before its reload leaves an earlier undo of the same files in force.

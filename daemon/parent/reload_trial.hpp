@@ -28,8 +28,8 @@ namespace sempervivum::daemon {
 class ReloadTrial {
  public:
   struct Callbacks {
-    /// Sends trial_begins_path or trial_ends_path to the children.
-    std::function<void(std::string_view path)> command_children;
+    /// The reload on trial begins (true), or the trial has ended (false).
+    std::function<void(bool is_on_trial)> changed;
     /// An undo has ended. `text` is that of its event.
     std::function<void(const std::string &text)> undone;
   };
@@ -42,13 +42,14 @@ class ReloadTrial {
   /// A signal, a command or reload_time_file has asked for a reload.
   void on_ordinary_reload();
   void on_reload_end(const ReloadResult &result);
+  /// Returns whether an undo would still change something.
+  bool is_open() const;
 
  private:
   /// What the side process does to the copy.
   enum class FileWork : std::uint8_t { store, confirm, restore, remove };
 
   bool is_busy() const { return is_writing_ || reload_.is_busy(); }
-  bool is_open() const;
   ReloadTrialReply begin(std::uint32_t id);
   void advance(TrialAction action);
   void renew();

@@ -107,7 +107,7 @@ Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Lo
              log,
              configurations_,
              reload_,
-             {[this](std::string_view path) { operators_.command_children(path); },
+             {[this](bool is_on_trial) { on_trial_change(is_on_trial); },
               [this](const std::string &text) { operators_.on_undo(text); }}},
       operators_{io_,
                  options,
@@ -242,11 +242,21 @@ void Supervisor::start_children() {
     if (!starts_vrrp_first_ || child.kind() == ChildKind::vrrp) children_.start_soon(child);
 }
 
-void Supervisor::on_configuration_settled() {
-  recorder_.update();
-  // An override ends when its real server is removed. Without virtual servers no checker process runs to do that.
+void Supervisor::on_trial_change(bool is_on_trial) {
+  operators_.command_children(is_on_trial ? trial_begins_path : trial_ends_path);
+  end_overrides_without_checkers();
+}
+
+/// An override ends when its real server is removed for good. Without virtual servers no checker process does that.
+void Supervisor::end_overrides_without_checkers() {
+  if (trial_.is_open()) return;
   const bool had_checkers = std::exchange(has_checkers_, children_.is_needed(ChildKind::checkers));
   if (had_checkers && !has_checkers_) overrides_removal_.request();
+}
+
+void Supervisor::on_configuration_settled() {
+  recorder_.update();
+  end_overrides_without_checkers();
   // The delay leaves the CPU to the children while they start.
   lifeline_.call_after(trim_timer_, std::chrono::seconds{1}, trim_heap);
 }

@@ -77,6 +77,8 @@ class Supervisor {
   bool handover_adds_child() const;
   void start_children();
   void on_configuration_settled();
+  void on_trial_change(bool is_on_trial);
+  void end_overrides_without_checkers();
   void announce_start();
   void on_signal(const signalfd_siginfo &info);
   void reap();

@@ -132,20 +132,21 @@ def test_a_start_runs_the_copy_until_the_files_change_or_are_reloaded(lab, binar
     assert site.running() == ["file"] * 2 and site.copies() == []
 
 
-def test_what_an_undo_brings_back_stays_out_of_service(lab, binaries, tmp_path):
+@pytest.mark.parametrize("rest", [balancer.service(f"{VIP} 80", "", "10.9.0.21:80"), ""], ids=["one server", "no service"])
+def test_what_an_undo_brings_back_stays_out_of_service(lab, binaries, tmp_path, rest):
     table = IpvsStandIn(tmp_path)
     node = lab.node("lb1", binaries["ours"], layers=("/var/lib",), binds={
         CTL: ctl_beside(binaries["ours"]), balancer.LIBRARY: table.environment["LD_PRELOAD"],
         balancer.KERNEL: table.environment["IPVS_STAND_IN"]})
     second = config.instance(config.block("virtual_ipaddress", OTHER_VIP), name="VI_2", vrid=52)
     whole = files(before=second + balancer.service(f"{VIP} 80", "", "10.9.0.21:80", "10.9.0.22:80"))(1)
-    rest = balancer.service(f"{VIP} 80", "", "10.9.0.21:80")
 
     def overrides_after(text):
         node.namespace.write(CONFIG, text)
         node.run(CTL, "-H", "localhost", "reload", check=False)
         page = json.loads(node.run(CTL, "show", "--json"))
-        return [one["name"] for one in page["instances"] if one["maintenance"]] + [one["state"] for one in page["services"][0]["servers"]]
+        servers = [one["state"] for service in page["services"] for one in service["servers"]]
+        return [one["name"] for one in page["instances"] if one["maintenance"]] + servers
 
     with contextlib.closing(table):
         node.start(whole, prefix=balancer.PRELOADED)
@@ -153,7 +154,7 @@ def test_what_an_undo_brings_back_stays_out_of_service(lab, binaries, tmp_path):
         node.run(CTL, "maintenance", "on", "--force", "VI_2")
         node.run(CTL, "server", "off", f"{VIP}:80", "10.9.0.22:80")
         assert overrides_after(files(TRACK, before=check("/bin/false", "weight -9") + rest)(1)) == ["VI_2", "up", "off"]
-        assert overrides_after(files(before=rest)(1)) == ["up"]
+        assert overrides_after(files(before=rest)(1)) == ["up"] * bool(rest)
         assert overrides_after(whole) == ["up", "up"]
 
 
